@@ -1,17 +1,41 @@
-//! Recorder of clusters. The crate runs concurrent clients and a schedule of faults against etcd, ZooKeeper,
-//! Redis, or a cluster that is simulated inside this process. The calls of the clients and the answers that
-//! they received are written to files.
+//! Runs concurrent clients and fault injection against a cluster, and writes down what the clients saw.
 //!
-//! [`Plan`] describes a recording, [`System`] is the kind of cluster that is recorded, and [`Journal`]
-//! writes the files. This crate only records: it prints nothing, and does not check whether a recording is
-//! linearizable.
+//! A [`System`] is a kind of cluster: etcd, ZooKeeper, Redis, one that is simulated inside this process, or the user's
+//! own. A [`Plan`] says how to record it. [`prepare`] checks the plan, and [`Prepared::record`] writes a directory with
+//! the history, the faults and the logs. Meanwhile, the caller can read the [`Progress`], and stop the recording.
 //!
-//! The module `live` runs the nodes of a system as processes, and is the same for all systems. Each module in
-//! `systems` implements one system: how its nodes are started, and how clients send requests to them. The
-//! module `access` has their addresses and TLS. The modules `workload` and `fault_schedule` choose the operations
-//! and the faults.
+//! The crate only records. It prints nothing, and does not know whether a history is correct. The command `record`, in
+//! `src/harness/record/` of the program, checks recordings, runs searches, and shrinks their findings.
 //!
-//! To record a system of your own, implement [`System`] with [`record_with`], as `examples/own_system.rs` does.
+//! # The modules, in reading order
+//!
+//! | Module | Job |
+//! |---|---|
+//! | `plan`, `system` | What is recorded, and how. |
+//! | `workload`, `transaction` | The operations that clients call. |
+//! | `fault_kinds`, `fault_schedule`, `generate_schedule`, `links` | The faults, and when they happen. |
+//! | `run_recording` | One recording from its beginning to its end. |
+//! | `journal`, `run_json` | Its files. |
+//! | `live/` | Runs nodes as processes and clients as threads, injects the faults, and tests the recovery. |
+//! | `environment/` | What differs between real time and the supervisor: one trait, and its two implementations. |
+//! | `final_reads` | Ends real and simulated recordings alike. |
+//! | `systems/` | A folder for each built-in system: how its nodes start, and how clients talk to them. |
+//! | `demonstrations` | The ready-made recordings of these systems, as a table. |
+//! | `access/`, `credentials` | Addresses, users and TLS of clusters that already run. |
+//! | `own/` | Adapts the user's system: a [`Client`] in Rust through [`record_with`], or a [`Program`]. |
+//! | [`seeded`] | Starts the recorder again under the supervisor, replays, and draws the runs of a search. |
+//!
+//! # Invariants
+//!
+//! The tests are in `tests/fault_injection/` of the program.
+//!
+//! - **A recording is correct even if the recorder is killed.** The call of a write is in its file before any client can
+//!   read its value. Tested by `recordings_end.rs`, and in `journal.rs`.
+//! - **No node outlives the recorder.** Tested by `recordings_end.rs` and `record_deterministically.rs`.
+//! - **No known password reaches a file or an error.** Tested by `record_with_credentials.rs`.
+//! - **A seed repeats a deterministic run.** The recorder's own system calls and random draws are a part of that run, so
+//!   a change of their order can change the replay of a stored one. Tested by `record_deterministically.rs`.
+//! - **`live/` knows no system by name**, and no system uses the code of another.
 //!
 //! # Correctness of recordings
 //!

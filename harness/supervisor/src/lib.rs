@@ -4,8 +4,43 @@
 //! kernel: the thread stays at its stop, and its call is tried again when something has changed. When all threads wait,
 //! the clock jumps to the next deadline. Files and sockets are real, in namespaces of their own.
 //!
-//! [`Job::run`] starts a run from the outside. Its first process causes faults with [`Order::send`].
-//! The crate knows no protocol. It builds everywhere, and works on Linux for x86-64.
+//! [`Job::run`] starts a run from the outside, and returns its [`Report`]. The first process of the run starts the
+//! nodes, and causes faults with [`Order::send`]. The crate knows no protocol, no client and no history. It builds
+//! everywhere, and works on Linux for x86-64.
+//!
+//! # The modules, in reading order
+//!
+//! `job` and `order` are the interface. All others but the last are in `linux/`.
+//!
+//! | Module | Job |
+//! |---|---|
+//! | `namespaces`, `loopback`, `first_process` | Set up a machine that owes nothing to the real one. |
+//! | `machine`, `threads` | The state of a run. Most other modules add methods to `Machine`. |
+//! | `scheduler` | Chooses the next thread, gives it a turn, and moves the clock. |
+//! | `filter` | Lists the system calls that need no stop. |
+//! | `calls/` | Answers all others, and executes the orders. |
+//! | `waiting`, `timers`, `clocks` | What threads wait for, and virtual time. |
+//! | `network` | Holds back messages during cuts and delays. |
+//! | `disk`, `unsynced`, `removed` | Undo what was not durable when the power fails. |
+//! | `places`, `file_uses`, `virtual_files` | Which files are on a node's disk, and which show other contents. |
+//! | `lifecycle`, `tracee`, `descriptors`, `procfs` | Processes under ptrace. |
+//! | `aiming` | Stops a node amid its work, so that a fault can fall there. |
+//! | `shortcuts` | Saves the stops of reads and writes that cannot block. |
+//! | `x86_64`, `traps` | Registers, the vDSO, and instructions such as `rdtsc`. |
+//! | `raw` | All `unsafe` code. |
+//! | `process_handle` | Serves recordings in real time. It is here because it needs `raw`. |
+//!
+//! # Invariants
+//!
+//! The tests are in `tests/main.rs`, and run the programs in `tests/programs/`.
+//!
+//! - **The seed alone decides what a program sees.** Tested by `the_seed_alone_decides_what_a_program_sees`.
+//! - **A call has the result that the kernel could have given.** A new call needs a case in `like_the_kernel.c`, which
+//!   runs both with and without the supervisor.
+//! - **What cannot be controlled ends the run with its name**, and is never blamed on the program. Tested by
+//!   `what_cannot_be_controlled_ends_the_run_with_its_name`.
+//! - **A loss of power leaves only states that a real disk could have.** Tested by
+//!   `a_loss_of_power_leaves_exactly_the_documented_states`.
 
 mod job;
 #[cfg(all(target_os = "linux", target_arch = "x86_64", target_env = "gnu"))]
