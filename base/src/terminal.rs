@@ -30,6 +30,15 @@ pub fn without_middle(text: &str, first: usize, last: usize) -> String {
     }
 }
 
+/// Puts a word into single quotes for a shell.
+///
+/// `shlex` would change the commands that reports suggest: it quotes `NAME=VALUE`, and uses double quotes for some
+/// words, which are harder to edit safely.
+#[must_use]
+pub fn single_quoted(word: &str) -> String {
+    format!("'{}'", word.replace('\'', r"'\''"))
+}
+
 #[cfg(test)]
 mod tests {
     #[test]

@@ -95,7 +95,9 @@ impl<'a> Guess<'a> {
 pub(super) fn option(name: &str, subject: &str, meaning: &str) -> String {
     match subject.chars().all(|c| c.is_alphanumeric() || "_-:./".contains(c)) {
         true => format!("--{name} {subject}={meaning}"),
-        false => format!("--{name} '{}={meaning}'", subject.replace('\'', r"'\''")),
+        false => {
+            format!("--{name} {}", base::terminal::single_quoted(&format!("{subject}={meaning}")))
+        }
     }
 }
 

@@ -192,6 +192,6 @@ fn initial_value<'a>(history: &History) -> Option<Guess<'a>> {
     let place =
         all().position(|one| unwritten.contains(&one.result)).filter(|_| unwritten.len() == 1)?;
     let value = history.names.show(history.operations[place].result).to_string();
-    let advice = format!("give --initial '{}' if so", value.replace('\'', r"'\''"));
+    let advice = format!("give --initial {} if so", base::terminal::single_quoted(&value));
     Some(Guess::new(place, format!("keys begin with {value}"), advice).weighing(Weight::Convention))
 }
