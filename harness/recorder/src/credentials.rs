@@ -13,7 +13,6 @@ pub const PASSWORD_VARIABLE: &str = "QUORATE_PASSWORD";
 /// The means by which clients and nodes prove who they are. A user or a password in an address takes precedence for
 /// that address.
 #[derive(Clone, Default)]
-
 pub struct Credentials {
     /// Name of the user.
     pub user: Option<String>,

@@ -135,7 +135,6 @@ impl Fault {
     }
 
     /// Whether the fault has an effect only if the supervisor hinders a call by it.
-
     #[must_use]
     pub fn can_miss(self) -> bool {
         self.is_of_network() || matches!(self, Fault::SlowDisk | Fault::Stall)

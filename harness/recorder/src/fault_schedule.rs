@@ -88,7 +88,6 @@ impl FromStr for Target {
 /// One fault of a schedule.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-
 pub struct PlannedFault {
     /// Beginning of the fault, in milliseconds since the recording began.
     pub at_ms: u64,

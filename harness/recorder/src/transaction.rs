@@ -10,7 +10,6 @@ pub const TRANSACTIONS: &str = "transactions";
 
 /// The kind of keys on which the transactions of a system work.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-
 pub enum TransactionKeys {
     /// Each change replaces the value of a key.
     Registers,

@@ -76,7 +76,6 @@ pub const CRASH_SIGNALS: [i32; 7] = [4, 5, 6, 7, 8, 11, 31];
 /// A kind of system call for which [`Order::Await`] waits.
 #[derive(Debug, Clone, Copy, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-
 pub enum CallKind {
     /// Any call at which a thread stops.
     Call,

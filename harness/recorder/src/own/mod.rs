@@ -53,7 +53,6 @@ pub trait Client: Send {
 }
 
 /// Everything that a client needs to connect to a node.
-
 pub struct Contact<'a> {
     /// Index of the node, from 0.
     pub node: usize,
