@@ -5,10 +5,10 @@ use std::sync::Arc;
 
 use rustc_hash::FxHashMap;
 
+use crate::descriptions::Descriptions;
 use crate::ignored::Ignored;
 use crate::revisions::Revisions;
 use crate::steps::StepStore;
-use crate::verbatim::Descriptions;
 use crate::{
     Clock, Conventions, Fault, Format, Header, Inconclusive, Names, Notice, Operation, Outcome,
     ProtocolEvent, Warning, WarningKind,

@@ -24,6 +24,7 @@
 //! - A verdict is firm only if nothing that was ignored or assumed can have decided it. Otherwise the history has
 //!   [`History::why_inconclusive`], and the verdict is unknown. Tested by `tests/validation/guesses.rs` of the program.
 
+mod descriptions;
 mod events;
 mod fault_periods;
 mod format;

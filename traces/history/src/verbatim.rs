@@ -1,8 +1,6 @@
 //! Gives the operations of a verbatim history back, to a model and to people.
 
-mod descriptions;
-
-pub use descriptions::Descriptions;
+pub use crate::descriptions::Descriptions;
 
 use indexmap::IndexMap;
 use serde_json::value::RawValue;
