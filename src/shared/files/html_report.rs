@@ -11,12 +11,10 @@ pub(crate) fn counterexample(
     registry: Registry,
     saved: Option<&SavedCounterexample>,
 ) -> Result<Page, Failure> {
-    let mut page = Page::default();
-    if let Some(saved) = saved {
-        let with_next = saved.steps.len() <= MOST_STEPS_WITH_EVENTS;
-        page.trace = Some(explorer::saved_trace(registry, saved, with_next)?);
-    }
-    Ok(page)
+    let trace = |saved: &SavedCounterexample| {
+        explorer::saved_trace(registry, saved, saved.steps.len() <= MOST_STEPS_WITH_EVENTS)
+    };
+    Ok(Page { trace: saved.map(trace).transpose()?, ..Page::default() })
 }
 
 /// Does the same for the steps after which servers differ from a model.
@@ -24,7 +22,6 @@ pub(crate) fn difference(
     registry: Registry,
     saved: Option<serde_json::Value>,
 ) -> Result<Page, Failure> {
-    let mut page = Page::default();
-    page.trace = saved.map(|saved| explorer::trace::difference(registry, &saved)).transpose()?;
-    Ok(page)
+    let trace = saved.map(|saved| explorer::trace::difference(registry, &saved)).transpose()?;
+    Ok(Page { trace, ..Page::default() })
 }
