@@ -249,7 +249,7 @@ fn protocol(context: &Context, args: &ExploreArgs, name: &str) -> Result<Opened,
 
 fn counterexample(context: &Context, path: &Path) -> Result<Opened, Failure> {
     let Saved::Counterexample(mut saved) = files::read_saved(path)? else {
-        let trace = explorer::trace::difference(context.registry, &files::read_difference(path)?);
+        let trace = explorer::trace::difference(context.registry, files::read_difference(path)?);
         return Ok(Opened::Trace(Box::new(
             trace.map_err(|problem| Failure::from(problem).in_file(path))?,
         )));

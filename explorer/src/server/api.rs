@@ -217,7 +217,8 @@ async fn saved_trace(
     let saved: serde_json::Value = parse_json(body)?;
     on_own_thread(move || {
         if saved["driven"] == true || saved["failure"]["driven"] == true {
-            return json(&trace::difference(all.config.registry, &saved)?);
+            let saved = trace::SavedDifference::read(&saved)?;
+            return json(&trace::difference(all.config.registry, saved)?);
         }
         let saved = SavedCounterexample::deserialize(saved).map_err(|error| {
             Problem::Malformed(format!("this is no saved counterexample: {error}"))

@@ -14,31 +14,46 @@ use crate::{Problem, Registry, Subject};
 /// Number of differences that the head of the page lists, so that the diagram stays in sight.
 const MOST_SHOWN: usize = 5;
 
-/// The fields that a page needs of a file of `drive --save`.
+/// What a page needs to know of the steps after which servers differed from a model.
 #[derive(Deserialize)]
-struct Saved {
-    protocol: String,
-    scope: String,
-    bounds: BTreeMap<String, SavedBound>,
-    steps: Vec<EventView>,
+pub struct SavedDifference {
+    /// Name of the model.
+    pub protocol: String,
+    /// Name of its scope.
+    pub scope: String,
+    /// Values of all bounds.
+    pub bounds: BTreeMap<String, SavedBound>,
+    /// The events of the path.
+    pub steps: Vec<EventView>,
+    /// The differences in the last step.
     #[serde(default)]
-    differences: Vec<Difference>,
+    pub differences: Vec<Difference>,
 }
 
 /// A field or a message in which the servers differed from the model.
 #[derive(Deserialize)]
-struct Difference {
-    sentence: String,
+pub struct Difference {
+    /// The difference in words, without a full stop.
+    pub sentence: String,
 }
 
-/// Returns the trace for the JSON that `drive` has saved or printed.
+impl SavedDifference {
+    /// Reads a file of `drive --save`, or a report of `drive` in JSON.
+    ///
+    /// # Errors
+    /// The JSON has another form.
+    pub fn read(file: &Value) -> Result<SavedDifference, Problem> {
+        SavedDifference::deserialize(file.get("failure").unwrap_or(file))
+            .map_err(|error| Problem::Malformed(format!("this is no saved difference: {error}")))
+    }
+}
+
+/// Executes the steps of a difference in the model, and returns their trace.
 ///
 /// # Errors
-/// The JSON has another form, names something that does not exist, or has a step that is impossible in the model.
-pub fn difference(registry: Registry, json: &Value) -> Result<Trace, Problem> {
-    let Saved { protocol, scope, bounds, steps, differences } =
-        Saved::deserialize(json.get("failure").unwrap_or(json))
-            .map_err(|error| Problem::Malformed(format!("this is no saved difference: {error}")))?;
+/// The difference names something that does not exist, or has a step that is impossible in the model.
+pub fn difference(registry: Registry, saved: SavedDifference) -> Result<Trace, Problem> {
+    let SavedDifference { protocol, scope, bounds, steps, differences } = saved;
     let subject = Subject { protocol, scope: Some(scope), set: bounds, bug: None };
     let instance = subject.instance(registry)?;
     let handlers = instance.handlers();

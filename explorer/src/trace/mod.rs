@@ -21,7 +21,7 @@ use serde_json::Value;
 
 pub use build::{TraceRequest, minimised, trace};
 pub(crate) use build::{catch_panics, describe_events, hex};
-pub use difference::difference;
+pub use difference::{Difference, SavedDifference, difference};
 #[cfg(feature = "server")]
 pub(crate) use game::Played;
 pub(crate) use messages::Traffic;

@@ -12,6 +12,7 @@ use std::path::{Path, PathBuf};
 use std::sync::OnceLock;
 
 use drive::SavedFailure;
+use explorer::trace::SavedDifference;
 use registry::{Instance, SCHEMA, SavedCounterexample};
 use serde::Deserialize;
 use serde_json::value::RawValue;
@@ -232,9 +233,11 @@ pub(crate) fn read_saved(path: &Path) -> Result<Saved, Failure> {
 }
 
 /// Reads a file of `drive` with the sentences about its differences, which [`SavedFailure`] skips.
-pub(crate) fn read_difference(path: &Path) -> Result<Value, Failure> {
+pub(crate) fn read_difference(path: &Path) -> Result<SavedDifference, Failure> {
     let parse = |text: String| {
-        from_str(without_byte_order_mark(&text)).map_err(|error| invalid_json(&error))
+        let file =
+            from_str(without_byte_order_mark(&text)).map_err(|error| invalid_json(&error))?;
+        SavedDifference::read(&file).map_err(Failure::from)
     };
     read_text(path).and_then(parse).map_err(|failure| failure.in_file(path))
 }

@@ -44,10 +44,7 @@ impl Report for DriveReport<'_> {
     }
 
     fn page(&self) -> Result<Page, Failure> {
-        html_report::difference(
-            self.registry,
-            self.failure.as_ref().map(|saved| serde_json::json!(saved)),
-        )
+        html_report::found_difference(self.registry, self.failure.as_ref())
     }
 }
 
