@@ -1,4 +1,4 @@
-//! Tests of the judges of histories, as one program. `cargo test --test histories linearizability` runs the
+//! Tests of the judges of histories, as one program. `cargo test --test consistency linearizability` runs the
 //! tests of the file `linearizability.rs`.
 
 mod appended_texts_and_logs;

@@ -1,4 +1,4 @@
-//! The tests of the crate `traces`, as one program. `cargo test --test traces random_files` runs a single
+//! The tests of the crate `formats`, as one program. `cargo test --test formats random_files` runs a single
 //! file.
 
 mod cases;
