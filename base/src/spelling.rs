@@ -133,6 +133,7 @@ struct Keys<'de> {
 
 impl<'de> Keys<'de> {
     fn next<A: MapAccess<'de>>(&mut self, map: &mut A) -> Result<Option<&'static str>, A::Error> {
+        /// The name of a field, borrowed from the text unless it has escapes.
         #[derive(Deserialize)]
         #[serde(transparent)]
         struct Key<'a>(#[serde(borrow)] Cow<'a, str>);

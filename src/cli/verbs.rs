@@ -71,6 +71,7 @@ pub(crate) enum Verb {
     Manual(ManualArgs),
 }
 
+/// The arguments of `completions`.
 #[derive(Debug, Args)]
 pub(crate) struct CompletionsArgs {
     /// The shell that will run the script
@@ -78,6 +79,7 @@ pub(crate) struct CompletionsArgs {
     pub(crate) shell: clap_complete::Shell,
 }
 
+/// The arguments of `manual`.
 #[derive(Debug, Args)]
 pub(crate) struct ManualArgs {
     /// An existing directory for the pages of all commands [default: print only the page of the program]

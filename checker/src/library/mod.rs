@@ -52,9 +52,6 @@ use crate::search::{Options, Report, SearchError, Watch};
 /// Result of a search: a report, or the reason why there is none.
 pub type Outcome<M> = Result<Report<<M as Model>::State, <M as Model>::Action>, SearchError>;
 
-/// Old name of [`CheckerBuilder`], kept for programs that still use it.
-pub type Search<M, K = Opaque> = CheckerBuilder<M, K>;
-
 /// Adds the method [`quorate`](Quorate::quorate), which returns a search by Quorate, to every model of
 /// stateright.
 pub trait Quorate: Model + Sized {

@@ -73,6 +73,7 @@ impl<S, H> OfActors<S, H> for Declared<S, H> {
 }
 
 mod sealed {
+    /// Keeps other crates from implementing a trait.
     pub trait Sealed {}
     impl Sealed for super::Opaque {}
     impl<S, H> Sealed for super::Declared<S, H> {}

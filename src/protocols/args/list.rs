@@ -4,6 +4,7 @@ use clap::{ArgGroup, Args};
 
 use crate::shared::args::OutputArg;
 
+/// The arguments of `list`.
 // The singular aliases let `list PROTOCOL --scope NAME` work, as users know it from `check`.
 #[derive(Debug, Args)]
 #[command(group = ArgGroup::new("sections").multiple(true).requires("protocol"))]

@@ -7,6 +7,7 @@ use std::time::Duration;
 use clap::Args;
 use clap::builder::PossibleValuesParser;
 
+/// The command of an adapter, and the options for talking to it.
 #[derive(Debug, Args)]
 pub(crate) struct AdapterArgs {
     /// Write the steps to a violation or difference to this file, as a test in Python that runs the adapter without
@@ -24,6 +25,7 @@ pub(crate) struct AdapterArgs {
     pub(crate) command: Vec<OsString>,
 }
 
+/// The option by which a kit says that it has started the program.
 #[derive(Clone, Debug, Args)]
 pub(crate) struct KitArg {
     /// Set by the kits: the adapter is a test, whose counterexample goes into this directory
@@ -37,6 +39,7 @@ pub(crate) struct KitArg {
     pub(crate) nondeterminism: Option<String>,
 }
 
+/// The command of a user's own model for a history, and its options.
 #[derive(Debug, Args)]
 #[command(mut_arg("kit", |arg| arg.hide(true)))]
 pub(crate) struct ModelArgs {
@@ -53,6 +56,7 @@ pub(crate) struct ModelArgs {
     pub(crate) command: Vec<OsString>,
 }
 
+/// The option that leaves properties out.
 #[derive(Debug, Args)]
 pub(crate) struct SkipArg {
     /// Switch an invariant off, to see the violations behind it; can be repeated
@@ -60,6 +64,7 @@ pub(crate) struct SkipArg {
     pub(crate) invariants: Vec<String>,
 }
 
+/// The arguments of `skeleton`.
 #[derive(Debug, Args)]
 pub(crate) struct SkeletonArgs {
     /// The language of your code

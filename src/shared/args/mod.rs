@@ -15,6 +15,7 @@ use registry::{Listed, Request};
 
 use crate::shared::runtime::memory;
 
+/// The options that choose an instance of a protocol: its scope, bounds and seeded bug.
 #[derive(Debug, Args)]
 pub(crate) struct InstanceArgs {
     /// The scope of the protocol [default: the scope of the bug, or `default`]
@@ -45,6 +46,7 @@ impl InstanceArgs {
     }
 }
 
+/// The option `--time-limit`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Args)]
 pub struct TimeArg {
     /// Stop after this time, for example 60s or 5min
@@ -52,6 +54,7 @@ pub struct TimeArg {
     pub limit: Option<Duration>,
 }
 
+/// The option `--memory-limit`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Args)]
 pub struct MemoryArg {
     /// Stop when the process uses this much memory, for example 8GiB or 500MB [default: three quarters of
@@ -67,6 +70,7 @@ pub(crate) fn limits(time: TimeArg, memory: MemoryArg) -> Limits {
     Limits { time: time.limit, memory: memory::limit(memory.limit), ..Limits::default() }
 }
 
+/// The option `--threads`.
 #[derive(Clone, Copy, Debug, Default, Args)]
 pub struct ThreadsArg {
     /// Worker threads [default: one per core]
@@ -84,6 +88,7 @@ impl ThreadsArg {
     }
 }
 
+/// The option `--format`.
 #[derive(Clone, Copy, Debug, Args)]
 pub struct OutputArg {
     /// Print text for people, or JSON for programs
@@ -91,6 +96,7 @@ pub struct OutputArg {
     pub format: Format,
 }
 
+/// The options that write a verdict to files.
 #[derive(Clone, Debug, Default, PartialEq, Args)]
 pub(crate) struct ReportArgs {
     /// Write the verdict and its evidence to this file, as a page for a browser

@@ -98,6 +98,7 @@ pub fn adapter_answers(bytes: &[u8]) {
     use registry::{Request, find};
     use serde_json::{Value, json};
 
+    /// The lines of an input, as the answers of an adapter.
     struct Lines<'a>(std::str::Lines<'a>);
     impl Adapter for Lines<'_> {
         fn ask(&mut self, _: &Value) -> Result<Value, Fault> {

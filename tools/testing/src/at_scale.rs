@@ -29,6 +29,7 @@ pub const WAYS: [Way; 6] = [
     (4, Place::Disk),
 ];
 
+/// The connections of one thread that stands for a process.
 struct Channels {
     index: usize,
     to: Vec<Sender<(usize, Vec<u8>)>>,

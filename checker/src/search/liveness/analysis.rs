@@ -59,6 +59,7 @@ pub(super) enum Future {
     Hopeless,
 }
 
+/// The strongly connected components of a graph of steps, and what can follow each state.
 pub(super) struct Analysis<'g> {
     graph: &'g Graph<'g>,
     components: Components,

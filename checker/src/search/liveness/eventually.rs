@@ -63,6 +63,7 @@ struct Node<S> {
     successors: Vec<u32>,
 }
 
+/// The search for a path on which one `eventually` property never becomes true.
 struct Judge<'a, M: Subject> {
     model: &'a M,
     property: usize,

@@ -86,6 +86,7 @@ pub(super) struct Timer {
     pub(super) bit: Timers,
 }
 
+/// What a handler reacts to. Messages and timers are given by their numbers.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) enum Input {
     /// The faults end.
@@ -103,6 +104,7 @@ pub(super) struct Reaction {
     pub(super) restarted: Timers,
 }
 
+/// The handlers of all actors, with a cache of their results.
 pub(super) struct Handlers<'a> {
     pub(super) actors: &'a dyn Actors,
     locals: Numbered<(usize, Part)>,

@@ -1,7 +1,5 @@
 //! Questions about liveness, and the reports that answer them.
 
-use std::panic::{RefUnwindSafe, UnwindSafe};
-
 use super::analysis::{FirstLeaders, Outlook};
 use super::handlers::Undecided;
 use super::lasting_run::{AtRest, FinalNetwork, Loop, Move};
@@ -68,10 +66,6 @@ pub struct GoalReport<W> {
     /// With [`Undecided::Restless`], a state and the first ones that follow it, each after one message or timer.
     pub unrest: Vec<AtRest>,
 }
-
-// Released programs may rely on these traits. The untyped states in `unrest` lack them, but never change.
-impl<W: UnwindSafe> UnwindSafe for GoalReport<W> {}
-impl<W: RefUnwindSafe> RefUnwindSafe for GoalReport<W> {}
 
 impl<W> GoalReport<W> {
     /// Converts the way to the state in which the faults end.

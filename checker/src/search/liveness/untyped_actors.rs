@@ -64,6 +64,7 @@ pub(super) trait Actors {
     fn renumber(&self, locals: &[Part], renumbering: &mut Renumbering) -> Vec<Part>;
 }
 
+/// The actors and goals of a protocol with their types, behind the interface [`Actors`].
 pub(super) struct Typed<'s, P: Protocol> {
     system: &'s System<P>,
     liveness: &'s dyn Liveness<P>,

@@ -9,6 +9,7 @@ use crate::fingerprint::Quick;
 use crate::search::common::subject::{Claim, Subject, Visit};
 use crate::search::common::untyped_values::Complete;
 
+/// A model whose states and actions are boxed.
 pub(crate) struct Erased {
     model: Box<dyn AnyModel>,
     claims: Vec<Claim>,

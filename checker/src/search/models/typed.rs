@@ -22,6 +22,7 @@ pub(crate) struct Callbacks<M: Model> {
     pub(crate) visitor: Option<Arc<dyn CheckerVisitor<M> + Send + Sync>>,
 }
 
+/// A model with its properties, and the settings that need its types.
 pub(crate) struct Typed<M: Model> {
     inner: Arc<M>,
     properties: Vec<Property<M>>,

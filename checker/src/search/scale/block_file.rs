@@ -29,6 +29,7 @@ pub(super) struct BlockFile {
     content: RwLock<Content>,
 }
 
+/// The bytes of a block file, in memory, on disk or both.
 #[derive(Default)]
 struct Content {
     bytes: u64,

@@ -39,6 +39,7 @@ pub(super) struct SavedLevel {
     pub(super) events: EventCounts,
 }
 
+/// An open checkpoint, from which levels are restored and to which levels are added.
 pub(super) struct Checkpoint {
     writer: Writer,
     /// First record of a new journal. Written only with the first level, so that a search that another process

@@ -19,6 +19,7 @@ use crate::search::strategies::path_to_state::find_trail;
 /// Number of chunks of the frontier whose states are saved as one block.
 const CHUNKS_IN_BLOCK: usize = 16;
 
+/// A breadth-first search whose visited states are in a hash table.
 pub(super) struct InMemory<'a> {
     context: &'a Context<'a>,
     search: &'a Search<'a, Interned<'a>>,

@@ -41,6 +41,7 @@ const DIVIDED_FROM: u64 = 16;
 /// Number of levels whose files stay open. The operating system limits the number of open files.
 const MOST_OPEN: u32 = 100;
 
+/// A breadth-first search whose visited states are in sorted runs.
 pub(super) struct InRuns<'a> {
     context: &'a Context<'a>,
     runs: Vec<Run>,

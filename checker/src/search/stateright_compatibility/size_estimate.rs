@@ -13,6 +13,7 @@ const GROWTH_WITH_DEPTH: f64 = 3.0;
 #[derive(Default)]
 pub(crate) struct Depths(Vec<Depth>);
 
+/// The counts of one depth of a search.
 #[derive(Clone, Copy, Default)]
 struct Depth {
     /// Number of states at this depth that have been expanded.

@@ -23,6 +23,7 @@ use crate::search::spaces::whole_states::WholeStates;
 /// Index of a walk's initial state, and the indices of the actions that the walk took.
 type Way = (usize, Vec<u32>);
 
+/// The state that all walks of a simulation share.
 struct Walks<'a, M: Model> {
     model: &'a Typed<M>,
     settings: &'a StaterightSettings,

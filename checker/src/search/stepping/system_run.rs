@@ -52,6 +52,7 @@ impl<P: Protocol> Steppable for System<P> {
     }
 }
 
+/// A run of a system, which changes its state in place.
 #[derive_where(Clone)]
 struct SystemRun<'m, P: Protocol> {
     system: &'m System<P>,

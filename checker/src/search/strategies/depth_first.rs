@@ -28,6 +28,7 @@ struct Waiting<C> {
     state: C,
 }
 
+/// A depth-first search in progress.
 struct Descent<'a, S: Space> {
     space: &'a S,
     watch: &'a Watch,

@@ -33,6 +33,7 @@ const LONGEST: u32 = 1_000;
 /// the number of the walk, counted from 0, and the keys on the path.
 type Find = (u64, Vec<Key>);
 
+/// The state that all random walks of a search share.
 struct Walks<'a, S: Space> {
     space: &'a S,
     plan: &'a Plan,

@@ -23,6 +23,7 @@ pub(super) struct Slot {
 /// out of a block, and then puts each of them into its new slot.
 const BLOCK: usize = 1 << 9;
 
+/// The slots of the hash table, at one size.
 pub(super) struct Table {
     pub(super) slots: Vec<Slot>,
     /// High halves of the keys, by slot, if the search is exact. Otherwise empty, because whole keys fit into

@@ -24,6 +24,7 @@ const SHARE: usize = 2;
 type Shared<'a> = &'a [AtomicU64];
 
 self_cell! {
+    /// A range of mapped memory, together with a view of it as atomic words.
     struct Mapped {
         owner: MutBorrow<MmapMut>,
         #[covariant]

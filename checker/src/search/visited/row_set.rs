@@ -161,6 +161,7 @@ pub(crate) struct RowSet {
     most_doubled: usize,
 }
 
+/// The buckets of the set, at one size and with one packing of rows.
 struct Table {
     words: Words,
     shape: Shape,

@@ -138,6 +138,7 @@ pub struct Goal<P: Protocol> {
     condition: Condition<P>,
 }
 
+/// What a goal demands: that the cluster settles on a value, or that a message leads to a state.
 #[derive_where(Clone)]
 enum Condition<P: Protocol> {
     Settles(fn(&Linked<'_, P>) -> Option<u64>),

@@ -63,6 +63,7 @@ struct Due<A: Actor> {
     what: Happens<A>,
 }
 
+/// What reaches an actor when its delay has passed.
 enum Happens<A: Actor> {
     Message(Id, A::Msg),
     Timer(A::Timer),

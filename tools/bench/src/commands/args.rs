@@ -10,6 +10,7 @@ use quorate::shared::args::{
     MemoryArg, OutputArg, ThreadsArg, TimeArg, engine_help, parse_bound, parse_positive,
 };
 
+/// The options that choose the comparisons.
 #[derive(Debug, Args)]
 #[command(mut_arg("time_limit", |arg| arg.default_value("20s").help(
     "Stop a checker of histories that needs more time than this for a comparison"
@@ -99,6 +100,7 @@ pub(crate) struct BenchArgs {
     pub(crate) command: Vec<std::ffi::OsString>,
 }
 
+/// The arguments of `workload`.
 #[derive(Debug, Args)]
 pub(crate) struct WorkloadArgs {
     /// Name of the model in the benchmark suite
@@ -118,6 +120,7 @@ pub(crate) struct WorkloadArgs {
     pub(crate) output: OutputArg,
 }
 
+/// The arguments of `judge`.
 #[derive(Debug, Args)]
 #[command(mut_arg("time_limit", |arg| arg.default_value("20s").help("Stop after this time")))]
 #[command(mut_arg("memory_limit", |arg| arg.default_value("4GiB").help(

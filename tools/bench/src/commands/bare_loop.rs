@@ -21,6 +21,7 @@ use quorate::shared::runtime::interrupt;
 
 const RUNS: u64 = 160;
 
+/// The measurements of this comparison, as they are printed in JSON.
 #[derive(Serialize)]
 struct Report {
     schema: u32,

@@ -131,6 +131,7 @@ fn human(runs: &[Vec<Run>; 2], speed: Option<Spread>) -> String {
     )
 }
 
+/// The measurements of this comparison, as they are printed in JSON.
 #[derive(Serialize)]
 struct Report<'a> {
     schema: u32,

@@ -198,6 +198,7 @@ fn human(command: &str, rows: &[Row; 4]) -> String {
     text + "\n" + &paragraph("", explanation, width())
 }
 
+/// The measurements of this comparison, as they are printed in JSON.
 #[derive(Serialize)]
 struct Report<'a> {
     schema: u32,
@@ -206,6 +207,7 @@ struct Report<'a> {
     ways: Vec<Way<'a>>,
 }
 
+/// The runs of one way to store states.
 #[derive(Serialize)]
 struct Way<'a> {
     way: &'a str,

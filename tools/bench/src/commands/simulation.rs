@@ -28,6 +28,7 @@ const SLICE: Duration = Duration::from_millis(200);
 /// Length of a walk, which is that of a long run of `simulate`.
 const DEPTH: u32 = 200;
 
+/// The measurements of this comparison, as they are printed in JSON.
 #[derive(Serialize)]
 struct Report {
     schema: u32,
@@ -38,6 +39,7 @@ struct Report {
     protocols: Vec<Row>,
 }
 
+/// The results of all searches on one protocol.
 #[derive(Serialize)]
 struct Row {
     protocol: &'static str,
@@ -47,6 +49,7 @@ struct Row {
     bugs: Vec<(&'static str, Vec<Option<f64>>)>,
 }
 
+/// The settings of the comparison, and whether Ctrl-C has ended it.
 struct Bench {
     watches: Watches,
     threads: usize,

@@ -29,6 +29,7 @@ struct Run {
     peak_memory_bytes: u64,
 }
 
+/// The runs of one check, and its time beside the bounded search.
 #[derive(Serialize)]
 struct Row {
     check: String,
@@ -36,6 +37,7 @@ struct Row {
     ratio: Option<SpreadJson>,
 }
 
+/// The measurements of this comparison, as they are printed in JSON.
 #[derive(Serialize)]
 struct Report {
     schema: u32,

@@ -10,6 +10,7 @@ use stateright::{Checker, Model, Property};
 /// first one makes one more.
 struct Replicas(usize);
 
+/// A server with its copy of the log.
 #[derive(Clone, PartialEq, Hash)]
 struct Replica {
     name: String,
@@ -18,6 +19,7 @@ struct Replica {
     seen: BTreeMap<String, usize>,
 }
 
+/// A write on its way to another replica.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 struct Update {
     to: usize,
@@ -25,12 +27,14 @@ struct Update {
     number: usize,
 }
 
+/// The state of the model.
 #[derive(Clone, PartialEq, Hash)]
 struct Cluster {
     replicas: Vec<Replica>,
     in_flight: BTreeSet<Update>,
 }
 
+/// A replica writes, or an update arrives.
 #[derive(Clone, PartialEq)]
 enum Action {
     Write(usize),

@@ -7,6 +7,7 @@ use crate::search::sync::AtomicU64;
 
 pub(super) const FEWEST: usize = 1 << 4;
 
+/// Atomic words on the heap.
 pub(super) struct Words(Box<[AtomicU64]>);
 
 impl Words {

@@ -61,6 +61,7 @@ fn verdict(found: RunResult) -> String {
     }
 }
 
+/// A comparison on histories, in the JSON report.
 #[derive(Serialize)]
 pub(super) struct HistoryJson<'a> {
     name: &'a str,
@@ -70,6 +71,7 @@ pub(super) struct HistoryJson<'a> {
     judges: Vec<JudgeJson>,
 }
 
+/// The figures of one checker of histories, in the JSON report.
 #[derive(Serialize)]
 struct JudgeJson {
     judge: String,
@@ -173,6 +175,7 @@ pub(in crate::commands) fn judgements(args: &JudgeArgs, judgements: &Judgements)
     )
 }
 
+/// The JSON report of `judge`.
 #[derive(Serialize)]
 struct JudgementsJson<'a> {
     schema: u32,
@@ -187,6 +190,7 @@ struct JudgementsJson<'a> {
     memory_bytes: u64,
 }
 
+/// The numbers of histories with each verdict.
 #[derive(Serialize)]
 struct VerdictsJson {
     linearizable: usize,

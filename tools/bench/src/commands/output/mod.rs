@@ -169,6 +169,7 @@ pub(super) fn spread(spread: Option<Spread>, show: impl Fn(f64) -> String) -> St
     if least == most { median } else { format!("{median} ({least}-{most})") }
 }
 
+/// The JSON report of the suite.
 #[derive(Serialize)]
 struct Bench<'a> {
     schema: u32,
@@ -179,6 +180,7 @@ struct Bench<'a> {
     left_out: Option<&'a str>,
 }
 
+/// A comparison on a model, in the JSON report.
 #[derive(Serialize)]
 struct ModelJson<'a> {
     name: &'a str,
@@ -190,6 +192,7 @@ struct ModelJson<'a> {
     engines: Vec<EngineJson<'a>>,
 }
 
+/// The figures of one engine, in the JSON report.
 #[derive(Serialize)]
 struct EngineJson<'a> {
     engine: &'a str,
@@ -207,6 +210,7 @@ struct EngineJson<'a> {
     error: Option<String>,
 }
 
+/// The median and the extremes of a figure over all rounds.
 #[derive(Serialize)]
 pub(super) struct SpreadJson {
     median: f64,
@@ -220,6 +224,7 @@ impl From<Spread> for SpreadJson {
     }
 }
 
+/// The time and memory of one run.
 #[derive(Serialize)]
 struct RunJson {
     seconds: f64,
@@ -306,6 +311,7 @@ pub(super) fn workload(args: &WorkloadArgs, report: &Counts, peak: u64) -> Strin
     )
 }
 
+/// The JSON report of `workload`.
 #[derive(Serialize)]
 struct Workload<'a> {
     schema: u32,

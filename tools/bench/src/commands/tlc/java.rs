@@ -23,6 +23,7 @@ const QUOTED_LINES: usize = 3;
 pub(super) const HINT: &str =
     "--tlc needs `java` on the PATH, and the file tla2tools.jar of the TLA+ tools";
 
+/// The file of TLC.
 pub(super) struct Tlc {
     jar: PathBuf,
 }

@@ -13,6 +13,7 @@ const EXPLANATION: &str = "Times are those of whole processes, with one worker a
                            same states. TLC interprets a mirror of the model; a specification that is written for TLC \
                            can be much cheaper.";
 
+/// The measurements of this comparison, as they are printed in JSON.
 #[derive(Serialize)]
 pub(super) struct Report {
     pub(super) schema: u32,
@@ -23,6 +24,7 @@ pub(super) struct Report {
     pub(super) mirrors: Vec<Row>,
 }
 
+/// The rounds on one mirror.
 #[derive(Serialize)]
 pub(super) struct Row {
     name: &'static str,
@@ -48,6 +50,7 @@ pub(super) struct Search {
     pub(super) seconds: f64,
 }
 
+/// The numbers of states on which both programs must agree.
 #[derive(PartialEq, Serialize)]
 pub(super) struct Counts {
     pub(super) distinct_states: u64,

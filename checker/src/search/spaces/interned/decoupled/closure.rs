@@ -40,6 +40,7 @@ pub(super) struct Move {
     pub(super) may_lose_nothing: bool,
 }
 
+/// A set of local states that is closed under silent steps, with the other steps that leave it.
 #[derive(Clone, Default)]
 pub(super) struct Closure {
     pub(super) members: Number,
@@ -47,6 +48,7 @@ pub(super) struct Closure {
     pub(super) moves: Range<u32>,
 }
 
+/// A node of the decision tree that leads to a cached closure.
 enum Decision {
     Open,
     /// The two decisions from the index `next` on are for the answers no and yes.

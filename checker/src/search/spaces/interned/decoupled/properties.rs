@@ -9,6 +9,7 @@ use crate::search::spaces::interned::property_bitsets::Set;
 use crate::search::spaces::interned::symmetry::Kind;
 use crate::search::spaces::interned::worker::Worker;
 
+/// One thread's evaluation of properties on set-states, with a cache of the results.
 pub(super) struct Judge<'s> {
     shared: &'s Shared<'s>,
     pub(super) worker: Worker<'s>,

@@ -58,6 +58,7 @@ fn pick(explorer: &mut Explorer<'_>, centre: Centre, mut row: Row) -> Vec<Number
     slots.map(pick).collect()
 }
 
+/// A path of local transitions that is built from its last state to its first.
 struct Backwards<'a, 's> {
     explorer: &'a mut Explorer<'s>,
     /// The local state of each actor at this point of the path.

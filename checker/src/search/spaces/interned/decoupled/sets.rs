@@ -30,6 +30,7 @@ pub(super) struct Centre {
     pub(super) counters: Number,
 }
 
+/// Summaries of a set, with which most comparisons need not read its elements.
 #[derive(Clone, Copy)]
 pub(super) struct Facts {
     /// Depends on the contents of the elements, and not on their numbers, which differ from run to run.

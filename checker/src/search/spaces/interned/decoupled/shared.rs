@@ -29,6 +29,7 @@ pub(super) struct Shortcuts {
     pub(super) unjudged: Set,
 }
 
+/// The tables and the initial state of a decoupled search.
 pub(super) struct Shared<'s> {
     pub(super) space: &'s Interned<'s>,
     pub(super) shortcuts: &'s Shortcuts,

@@ -31,6 +31,7 @@ struct Delivery {
 /// Nothing happens, and the protocol suggests that this will stay so.
 const DEAD: u32 = NONE - 1;
 
+/// The transitions of one local state.
 #[derive(Default)]
 struct OfLocal {
     /// Sorted by message.
@@ -42,6 +43,7 @@ struct OfLocal {
     history: Option<Number>,
 }
 
+/// The transitions of all local states that one thread has met.
 pub(super) struct Steps<'s> {
     shared: &'s Shared<'s>,
     locals: Vec<OfLocal>,

@@ -16,6 +16,7 @@ use crate::search::common::threads::Threads;
 use crate::search::spaces::interned::machines::actor_system_interface::Number;
 use crate::search::spaces::interned::property_bitsets::Set;
 
+/// The regions of a decoupled search, and the threads that explore them.
 pub(super) struct Waves<'s> {
     shared: &'s Shared<'s>,
     plan: &'s Plan,

@@ -19,6 +19,7 @@ pub(crate) struct Rows {
     written: Option<Written>,
 }
 
+/// Packed rows, with the packing in which they were written.
 struct Written {
     packing: Arc<Packing>,
     words: Vec<u64>,

@@ -26,6 +26,7 @@ const KEPT_AFTER: u32 = 64;
 /// Number of histories that stay in memory after they were computed.
 const RECENT: usize = 256;
 
+/// How a history can be computed again, and what is known about it.
 struct Entry {
     /// The preceding history, and the outcome that was recorded in it.
     recipe: (Number, u32),
@@ -40,6 +41,7 @@ type Recent = Option<(Number, Part)>;
 /// The low bytes of a fingerprint: those that the key of a state depends on.
 type Print = [u8; KEY_BITS.div_ceil(u8::BITS) as usize];
 
+/// The numbered histories of a search. Large ones are computed again unless they are used often.
 pub(crate) struct Histories {
     entries: Table<Entry, Print>,
     kept: boxcar::Vec<Part>,

@@ -36,6 +36,7 @@ enum Call {
     Record(Record),
 }
 
+/// The cached calls of handlers, to be repeated with twins.
 struct Check<'s> {
     space: &'s Interned<'s>,
     /// Cached calls, by the components that they take.
