@@ -37,7 +37,7 @@ def make(root, protocol, mutants, patience):
     """
     file = FILES[protocol]
     name = pathlib.Path(file).stem
-    arguments = ["build", f"--example={name}", "--config=.ci/slow_tests.toml"]
+    arguments = ["build", "--release", f"--example={name}", "--config=.ci/slow_tests.toml"]
     program, numbered = mistakes.build(root, file, name, mutants, arguments)
 
     def exit_code(number):

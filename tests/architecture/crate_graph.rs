@@ -27,7 +27,8 @@ const MAY_USE: &[(&str, &[&str])] = &[
     ("diagnosis", &["conformance", "registry"]),
     // Running real code.
     ("adapter", &["checker", "registry", "simulation"]),
-    ("drive", &["checker", "registry"]),
+    ("designs", &["adapter", "checker", "registry", "simulation"]),
+    ("drive", &["adapter", "checker", "registry"]),
     ("supervisor", &[]),
     ("recorder", &["formats", "history", "supervisor"]),
     // The page shows the results of all three.
@@ -117,19 +118,19 @@ fn every_dependency_has_its_reason_in_a_manifest() {
     assert_none(rule, &Vec::from_iter(unexplained));
 }
 
+/// Returns the output of `cargo tree` with these options, without indentation.
+fn tree(options: &[&str]) -> String {
+    let mut command = Command::new(env!("CARGO"));
+    command.args(["tree", "--offline", "--prefix", "none"]).args(options).current_dir(root());
+    let output = command.output().expect("cargo runs");
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    String::from_utf8_lossy(&output.stdout).into_owned()
+}
+
 /// Returns the names of all packages that Cargo builds for a package of this workspace, with these options.
 fn built_for(package: &str, options: &[&str]) -> BTreeSet<String> {
-    let tree = ["tree", "--offline", "--edges", "normal,build", "--prefix", "none", "--package"];
-    let output = Command::new(env!("CARGO"))
-        .args(tree)
-        .arg(package)
-        .args(options)
-        .current_dir(root())
-        .output()
-        .expect("cargo runs");
-    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-    let text = String::from_utf8_lossy(&output.stdout).into_owned();
-    text.lines().filter_map(|line| line.split(' ').next()).map(str::to_owned).collect()
+    let tree = tree(&[&["--edges", "normal,build", "--package", package], options].concat());
+    tree.lines().filter_map(|line| line.split(' ').next()).map(str::to_owned).collect()
 }
 
 #[test]
@@ -179,4 +180,18 @@ fn the_program_without_features_needs_neither_recorder_nor_server() {
     let without = built_for("quorate", &["--no-default-features"]);
     let wrong = ONLY_WITH_FEATURES.into_iter().filter(|name| without.contains(*name));
     assert_none("only features add these packages", &Vec::from_iter(wrong.map(str::to_owned)));
+}
+
+/// Returns a line for each package of the default members, with its features.
+fn features(edges: &str) -> BTreeSet<String> {
+    let tree = tree(&["--edges", edges, "--format", "{p} {f}"]);
+    tree.lines().map(|line| line.trim_end_matches(" (*)").to_owned()).collect()
+}
+
+#[test]
+fn the_tests_reuse_the_build_of_the_program() {
+    let (in_program, in_tests) = (features("normal"), features("normal,dev"));
+    assert!(in_program.len() > 100, "{in_program:?}");
+    let rule = "a dependency of tests adds no feature to a package of the program, which would be built again";
+    assert_none(rule, &Vec::from_iter(in_program.difference(&in_tests).cloned()));
 }

@@ -93,7 +93,7 @@ fn said(file: &str, options: &Options) -> String {
 
 /// Checks all cases in a file of the folder `cases`.
 fn cases(name: &str, options: &Options) {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/cases").join(name);
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("cases").join(name);
     let text = std::fs::read_to_string(&path).expect("the cases are there");
     let mut parts = text.split("=== ");
     let mut now = parts.next().unwrap_or_default().to_owned();

@@ -9,7 +9,7 @@ use history::{FailedCas, Format, History, NilRead, Value, WarningKind};
 
 /// Returns the folder of recordings.
 fn folder() -> PathBuf {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/histories");
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../../shared/histories");
     assert!(folder.is_dir(), "there is no folder {}", folder.display());
     folder
 }

@@ -7,7 +7,7 @@ use formats::{Options, Source, read};
 use history::{Format, Function, History};
 
 fn page() -> String {
-    let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs");
+    let docs = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../docs");
     let read = |name| std::fs::read_to_string(docs.join(name)).expect("the page is there");
     read("history-format.md") + &read("other-tools.md")
 }
