@@ -7,7 +7,6 @@ use std::time::Duration;
 use linearize::Attention;
 use recorder::seeded::{Recipe, SeededRun};
 use recorder::{Progress, Recorded};
-use serde_json::json;
 use tempfile::TempDir;
 
 use super::node_symptoms::{Nodes, RunMode};
@@ -123,9 +122,6 @@ impl Examiner<'_> {
         let mut checks = outcome.checks.iter();
         let open =
             checks.find(|check| matches!(check.verdict, Some(Exit::Inconclusive | Exit::Failed)));
-        Ok((
-            symptoms::of_history(&outcome, &json!(report)),
-            open.map(|check| check.summary.clone()),
-        ))
+        Ok((symptoms::of_history(&outcome, &report), open.map(|check| check.summary.clone())))
     }
 }

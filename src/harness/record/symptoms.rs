@@ -5,13 +5,13 @@ use std::fs::File;
 use std::io::{BufRead, BufReader};
 use std::path::Path;
 
-use serde::Serialize;
-use serde_json::Value;
+use serde::{Deserialize, Serialize};
 
 use crate::shared::output::formatting::{BOLD, fact};
 use crate::shared::output::outcome::{Check, Outcome};
 use crate::shared::output::style::one_line;
 use crate::shared::runtime::error::Exit;
+use crate::traces::output::{Evidence, ValidationReport};
 
 /// The beginning of the names of symptoms that a node has logged.
 pub(super) const ALARM: &str = "alarm";
@@ -51,37 +51,44 @@ pub(super) fn lines(path: &Path) -> impl Iterator<Item = String> + use<> {
     File::open(path).into_iter().flat_map(|file| BufReader::new(file).lines().map_while(Result::ok))
 }
 
-/// Returns the violations that `validate` has found. `report` is its JSON.
-pub(super) fn of_history(outcome: &Outcome, report: &Value) -> Vec<Symptom> {
-    let history = report.get("history").unwrap_or(report);
-    let findings = history["findings"].as_array().into_iter().flatten();
-    let broken =
-        Vec::from_iter(findings.filter_map(|one| Some((one["breaks"].as_str()?, &one["rows"]))));
-    let symptom = |name: String, summary: String, rows: &Value| {
-        let at = rows.as_array().into_iter().flatten().filter_map(time_of).max();
-        Symptom { at, ..Symptom::new(&name, summary) }
-    };
+/// Returns the violations that `validate` has found.
+pub(super) fn of_history(outcome: &Outcome, report: &ValidationReport) -> Vec<Symptom> {
+    let recording = report.worst_recording();
+    let broken = recording.map_or(&[][..], |recording| &recording.survey.findings);
+    let core = recording.and_then(|recording| match &recording.evidence {
+        Evidence::Operations(operations) => operations.core.as_ref(),
+        Evidence::Transactions(_) => None,
+    });
     let violated = outcome.checks.iter().filter(|check| check.verdict == Some(Exit::Violated));
-    let others = violated.filter(|check| broken.iter().all(|(name, _)| *name != check.class));
+    let others = violated.filter(|check| broken.iter().all(|one| one.breaks != check.class));
     let mut all = Vec::from_iter(others.map(|Check { class, name, summary, .. }| {
         let verdict = summary.trim_start_matches(name).trim_start_matches([':', ' ']);
-        let rows = history.pointer("/core/operations").unwrap_or(&Value::Null);
-        symptom(format!("not-{class}"), verdict.to_owned(), rows)
+        let operations = core.iter().flat_map(|core| &core.operations);
+        let at = operations.filter_map(|one| time_of(one.file.as_ref()?, one.line)).max();
+        Symptom { at, ..Symptom::new(&format!("not-{class}"), verdict.to_owned()) }
     }));
-    all.extend(
-        broken.iter().map(|(name, rows)| symptom(name.to_string(), format!("breaks {name}"), rows)),
-    );
+    all.extend(broken.iter().map(|one| Symptom {
+        at: one.rows.iter().filter_map(|row| time_of(&row.file, row.line)).max(),
+        ..Symptom::new(one.breaks, format!("breaks {}", one.breaks))
+    }));
     // Later violations tend to follow from the first.
     all.sort_by_key(|symptom| symptom.at.unwrap_or(u64::MAX));
     all
 }
 
-/// Returns the time of the operation or the notification that a report names by its file and line.
-fn time_of(row: &Value) -> Option<u64> {
-    let number = usize::try_from(row["line"].as_u64()?).ok()?.checked_sub(1)?;
-    let line: Value =
-        serde_json::from_str(&lines(Path::new(row["file"].as_str()?)).nth(number)?).ok()?;
-    line["return"].as_u64().or(line["at"].as_u64())
+/// The times in a line of a recording: an operation has the first, and a notification the second.
+#[derive(Deserialize)]
+struct Times {
+    #[serde(rename = "return")]
+    end: Option<u64>,
+    at: Option<u64>,
+}
+
+/// Returns the time of the operation or the notification in a line of a file, on the clock of the recorder.
+fn time_of(file: &str, line: u32) -> Option<u64> {
+    let text = lines(Path::new(file)).nth(line.checked_sub(1)? as usize)?;
+    let Times { end, at } = serde_json::from_str(&text).ok()?;
+    end.or(at)
 }
 
 /// Adds the symptoms of nodes to the outcome of their history. `gap` says what could not be seen.

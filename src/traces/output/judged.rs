@@ -7,6 +7,7 @@ use consistency::judge::{JudgeOptions, Judgement};
 use explorer::{HistoryPage, Words};
 use history::History;
 
+use super::report::LevelReport;
 use super::{contradiction_explanation, remarks};
 use crate::shared::runtime::error::Exit;
 
@@ -17,13 +18,18 @@ pub(crate) const WORDS: Words = Words {
     warnings: remarks::warnings,
 };
 
+/// A history with its verdict on one level.
 pub(crate) trait Judged {
     fn history(&self) -> &History;
     fn verdict(&self) -> Verdict;
     /// Returns the lines about the object, the format, the operations and the assumptions.
     fn facts(&self) -> String;
-    /// Returns the names of the engines, their time, and the line about other levels.
-    fn work(&self) -> (String, Duration, String);
+    /// Returns the names of the engines, for a sentence.
+    fn engines(&self) -> String;
+    /// Returns the time that the engines took.
+    fn elapsed(&self) -> Duration;
+    /// Returns the line about other levels, which may be empty.
+    fn other_levels(&self) -> String;
     fn notes(&self) -> Vec<String>;
     /// Returns the notes that could change the verdict, in words that are equal for all recordings.
     fn remarks(&self) -> Vec<String> {
@@ -38,8 +44,8 @@ pub(crate) trait Judged {
     }
     /// Returns the end of the report, which shows a violation.
     fn evidence(&self) -> String;
-    /// Returns the fields that only this kind of report has.
-    fn json(&self) -> serde_json::Value;
+    /// Returns the fields for the JSON. `level` is the level or the guarantee that the headline is about.
+    fn report(&self, level: &'static str) -> LevelReport;
     /// Returns the orders that explain all operations, or why there are none.
     fn witness(&self) -> Result<Vec<Vec<u32>>, &'static str>;
     /// With `for_states`, the page also gets the states of the object, because it has no server to ask.

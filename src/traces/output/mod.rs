@@ -1,25 +1,23 @@
-//! The reports of `validate`, as text and as JSON.
+//! The results of `validate`. A [`Validation`] holds them all, and makes the outcome for the terminal and for JUnit, the
+//! typed report of `report/` for JSON, and the page.
 
 mod account;
 pub(crate) mod contradiction_explanation;
 mod joined;
-mod json;
 mod judged;
 mod operations;
 mod recording;
 mod remarks;
+mod report;
 mod section;
 mod server_logs;
 mod server_logs_page;
 mod survey;
-mod text;
 mod transactions;
-mod transactions_json;
 mod validation;
 mod violation;
 
 pub(crate) use joined::Joined;
-pub(crate) use json::witness;
 pub(crate) use judged::Judged;
 #[cfg(feature = "explore")]
 pub(crate) use judged::WORDS;
@@ -28,9 +26,12 @@ pub(crate) use recording::Recording;
 #[cfg(feature = "record")]
 pub(crate) use remarks::mostly_refused;
 pub(crate) use remarks::{NilReads, OtherConventions, Remarks, Undone};
+#[cfg(feature = "record")]
+pub(crate) use report::{Evidence, ValidationReport};
+pub(crate) use report::{LeftOut, witness};
 pub(crate) use section::{Section, why_stopped};
 pub(crate) use server_logs::ServerLogs;
 pub(crate) use server_logs_page::page;
 pub(crate) use survey::Survey;
 pub(crate) use transactions::Transactions;
-pub(crate) use validation::{LeftOut, MOST_IN_FULL, Validation};
+pub(crate) use validation::{MOST_IN_FULL, Validation};

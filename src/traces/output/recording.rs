@@ -8,11 +8,10 @@ use explorer::HistoryPage;
 use formats::directory::{Missing, RecordingFiles};
 use history::Clock;
 use registry::SCHEMA;
-use serde_json::{Value, json};
 
-use super::json::value;
 use super::judged::{Judged, Verdict};
 use super::remarks::{Warning, nil_read, warnings};
+use super::report::{HistoryReport, LevelReport, RecordingReport, value};
 use super::section::{Section, check};
 use super::survey::{Survey, title};
 use crate::shared::output::formatting::{bytes, fact, seconds};
@@ -20,8 +19,10 @@ use crate::shared::output::outcome::{Check, Outcome};
 use crate::shared::runtime::error::Exit;
 use crate::shared::runtime::memory;
 
+/// Follows the guarantees that a history keeps although it breaks its level.
 const ABOUT_REVISIONS: &str = ", which are about revisions, and allow stale reads";
 
+/// A judged history with its files.
 pub(crate) struct Recording {
     pub(crate) files: RecordingFiles,
     pub(crate) judged: Box<dyn Judged>,
@@ -35,6 +36,7 @@ pub(crate) struct Recording {
 }
 
 impl Recording {
+    /// Returns this history's part of the results. Without `has_json`, leaves out the report, which can be large.
     pub(crate) fn section(&self, has_json: bool) -> Section {
         let (history, level) = (self.judged.history(), self.judged.verdict());
         let early_end = self.missing.early_end.filter(|_| self.was_interrupted).map(str::to_owned);
@@ -58,7 +60,7 @@ impl Recording {
         let outcome =
             Outcome::new(headline(worst), fact("values", values) + &self.details(proviso));
         let mut outcome = Outcome { evidence, ..outcome }.with(Check {
-            took: self.judged.work().1,
+            took: self.judged.elapsed(),
             ..check(worst.level, &file, Some(worst.exit))
         });
         for other in &verdicts[1..] {
@@ -71,12 +73,13 @@ impl Recording {
         let refusals = Warning::of_refusals(history);
         outcome.warnings.extend(refusals.iter().map(|warning| warning.message.clone()));
         let warnings = Vec::from_iter(refusals.into_iter().chain(Warning::of_reader(history)));
-        let json = if has_json { self.json(worst, &warnings, &outcome) } else { Value::Null };
+        let report = has_json
+            .then(|| HistoryReport::Judged(Box::new(self.report(worst, &warnings, &outcome))));
         let mut remarks = self.judged.remarks();
         remarks.extend(warnings.into_iter().map(|one| one.message).chain(self.judged.undone()));
         let because =
             if worst.exit == Exit::Violated { worst.because.clone() } else { String::new() };
-        Section { outcome, file, verdict: Some(worst.words.clone()), because, remarks, json }
+        Section { outcome, file, verdict: Some(worst.words.clone()), because, remarks, report }
     }
 
     fn notes(&self) -> impl Iterator<Item = String> {
@@ -90,59 +93,60 @@ impl Recording {
 
     /// `proviso` follows the guarantees that are kept.
     fn details(&self, proviso: &str) -> String {
-        let (history, (engines, took, other_levels)) = (self.judged.history(), self.judged.work());
+        let history = self.judged.history();
         let cost = format!(
-            "{engines} in {}; {} in all, peak memory {}{}",
-            seconds(took.as_secs_f64()),
+            "{} in {}; {} in all, peak memory {}{}",
+            self.judged.engines(),
+            seconds(self.judged.elapsed().as_secs_f64()),
             seconds(self.began.elapsed().as_secs_f64()),
             bytes(memory::peak()),
             self.memory_limit.map_or(String::new(), |limit| format!(" (limit {})", bytes(limit))),
         );
         let mut text = self.judged.facts() + &self.survey.facts(history, proviso);
-        text += &(fact("judged by", cost.trim_start()) + &other_levels);
+        text += &(fact("judged by", cost.trim_start()) + &self.judged.other_levels());
         text.extend(self.notes().map(|note| fact("note", &note)));
         text.extend(warnings(history).iter().map(|warning| fact("warning", warning)));
         text.extend(self.judged.undone().map(|undone| fact("undone", &undone)));
         text
     }
 
-    fn json(&self, worst: &Verdict, warnings: &[Warning], outcome: &Outcome) -> Value {
-        let (history, own) = (self.judged.history(), self.judged.json());
+    fn report(&self, worst: &Verdict, warnings: &[Warning], outcome: &Outcome) -> RecordingReport {
+        let history = self.judged.history();
+        let level =
+            if worst.exit == Exit::Violated { worst.level } else { self.judged.verdict().level };
+        let LevelReport { object, operations, keys, engine, evidence } = self.judged.report(level);
         let (reason, reason_text) = worst.reason.clone().unzip();
-        let first = json!({
-            "schema": SCHEMA,
-            "file": Vec::from_iter(history.files.iter().map(|span| &*span.name)).join(", "),
-            "format": history.format.name(),
-            "object": own["object"],
-            "verdict": worst.name,
-            "operations": own["operations"],
-            "keys": own["keys"],
-            "pending": history.pending(),
-            "engine": own["engine"],
-            "seconds": self.judged.work().1.as_secs_f64(),
-            "total_seconds": self.began.elapsed().as_secs_f64(),
-            "peak_memory_bytes": memory::peak(),
-            "warnings": warnings,
-            "reason": reason,
-        });
-        let last = json!({
-            "level": if worst.exit == Exit::Violated { worst.level.into() } else { own["level"].clone() },
-            "nil_read": nil_read(history.conventions.nil_read),
-            "initial": value(history, history.conventions.initial),
-            "clock": match history.clock {
+        RecordingReport {
+            schema: SCHEMA,
+            file: Vec::from_iter(history.files.iter().map(|span| &*span.name)).join(", "),
+            format: history.format.name(),
+            object,
+            verdict: worst.name,
+            operations,
+            keys,
+            pending: history.pending(),
+            engine,
+            seconds: self.judged.elapsed().as_secs_f64(),
+            total_seconds: self.began.elapsed().as_secs_f64(),
+            peak_memory_bytes: memory::peak(),
+            warnings: warnings.to_vec(),
+            reason,
+            evidence,
+            nil_read: nil_read(history.conventions.nil_read),
+            initial: value(history, history.conventions.initial),
+            clock: match history.clock {
                 _ if history.has_no_clock => "none",
                 Clock::Order => "order",
                 Clock::Nanoseconds => "nanoseconds",
             },
-            "faults": history.faults.len(),
-            "memory_limit_bytes": self.memory_limit,
-            "notes": Value::from_iter(self.notes().chain(self.judged.undone())),
-            "reason_text": reason_text,
-            "not_checked": history.revisions.unchecked,
-        "missing": outcome.not_checked,
-        });
-        let mut parts = [first, own, last, self.survey.json(history)];
-        parts.iter_mut().filter_map(Value::as_object_mut).flat_map(std::mem::take).collect()
+            faults: history.faults.len(),
+            memory_limit_bytes: self.memory_limit,
+            notes: self.notes().chain(self.judged.undone()).collect(),
+            reason_text: reason_text.flatten(),
+            not_checked: history.revisions.unchecked.iter().copied().collect(),
+            missing: outcome.not_checked.clone(),
+            survey: self.survey.report(history),
+        }
     }
 
     pub fn page(&self, for_states: Option<&JudgeOptions<'_>>) -> HistoryPage {

@@ -156,8 +156,8 @@ impl Remarks {
 }
 
 /// A warning about a recording, or a notice about a part of it that is not judged.
-#[derive(serde::Serialize)]
-pub(super) struct Warning {
+#[derive(Clone, serde::Serialize)]
+pub(crate) struct Warning {
     file: String,
     line: u32,
     count: u64,

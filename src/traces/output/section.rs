@@ -2,8 +2,8 @@
 
 use linearize::Reason;
 use registry::SCHEMA;
-use serde_json::{Value, json};
 
+use super::report::{HistoryReport, UnreadReport};
 use crate::shared::output::formatting::fact;
 use crate::shared::output::outcome::{Check, Outcome};
 use crate::shared::runtime::error::Exit;
@@ -11,6 +11,7 @@ use crate::shared::runtime::error::Exit;
 /// The suite of JUnit for all checks of `validate`.
 pub(super) const SUITE: &str = "recordings";
 
+/// The results for one history, which outlive the history itself.
 #[derive(Default)]
 pub(crate) struct Section {
     pub(crate) outcome: Outcome,
@@ -21,7 +22,8 @@ pub(crate) struct Section {
     pub(super) because: String,
     /// The warnings, and the notes that could change the verdict. Their texts are equal for all recordings.
     pub(super) remarks: Vec<String>,
-    pub(super) json: Value,
+    /// The fields for the JSON, if they are wanted.
+    pub(super) report: Option<HistoryReport>,
 }
 
 impl Section {
@@ -29,14 +31,15 @@ impl Section {
     pub(crate) fn unread(file: String, reason: Reason, why: &str) -> Section {
         let check = check("", &file, Some(Exit::Inconclusive));
         let outcome = Outcome::new(format!("{file}: unknown, {why}"), String::new()).with(check);
-        let json = json!({
-            "schema": SCHEMA,
-            "file": file,
-            "verdict": "unknown",
-            "reason": reason.name(),
-            "core": null,
-        });
-        Section { outcome, file, because: why.to_owned(), json, ..Section::default() }
+        let unread = UnreadReport {
+            schema: SCHEMA,
+            file: file.clone(),
+            verdict: "unknown",
+            reason: reason.name(),
+            core: (),
+        };
+        let report = Some(HistoryReport::Unread(unread));
+        Section { outcome, file, because: why.to_owned(), report, ..Section::default() }
     }
 }
 

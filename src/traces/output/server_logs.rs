@@ -2,16 +2,17 @@
 
 use std::cmp::Reverse;
 use std::path::PathBuf;
+use std::sync::Arc;
 use std::time::Duration;
 
 use conformance::{Quote, UncheckedFields};
 use diagnosis::{ClusterReport, Coverage, Refusal, Suspect, Verdict};
 use linearize::Reason;
 use registry::{SCHEMA, compact};
-use serde_json::{Value, json};
 
 use super::account;
 use super::joined::Joined;
+use super::report::{HistoryReport, LogsReport};
 use super::section::{Section, check, why_stopped};
 use crate::shared::output::formatting::{
     BOLD, and, bytes, counted, fact, listed, paragraph, seconds, table, thousands, width,
@@ -41,7 +42,7 @@ pub(crate) struct ServerLogs {
     /// The files and directories that the user named.
     pub(crate) paths: Vec<PathBuf>,
     /// One report for each format; empty if reading was stopped.
-    pub(crate) reports: Vec<ClusterReport>,
+    pub(crate) reports: Arc<[ClusterReport]>,
     /// The violation in the history of the clients, if there is one.
     pub(crate) joined: Option<Joined>,
     /// The reason why the work has ended early.
@@ -61,7 +62,7 @@ impl ServerLogs {
             (!report.errors.is_empty(), elections.map(|one| one.count).sum::<u64>())
         };
         let are_many = self.reports.len() > MOST_SHOWN;
-        let mut reports = Vec::from_iter(&self.reports);
+        let mut reports = Vec::from_iter(self.reports.iter());
         reports.sort_by_cached_key(|one| {
             Reverse((
                 one.refusal.is_some(),
@@ -125,19 +126,20 @@ impl ServerLogs {
         rows.filter(|(_, row)| !row.is_empty()).map(|(_, row)| format!("fields that are {row}"))
     }
 
-    /// `exit` is the verdict on the logs and the `history` together. `logs` only keeps the place of the reports.
-    pub(super) fn json(&self, exit: Exit, history: Option<&Value>) -> Value {
-        json!({
-            "schema": SCHEMA,
-            "protocol": self.protocol,
-            "verdict": if exit == Exit::Inconclusive { "unknown" } else { exit.name() },
-            "stopped": self.stopped.map(why_stopped),
-            "logs": null,
-            "history": history,
-            "explanations": self.explanations(),
-            "seconds": self.took.as_secs_f64(),
-            "peak_memory_bytes": memory::peak(),
-        })
+    /// `exit` is the verdict on the logs and the `history` together.
+    pub(super) fn report(&self, exit: Exit, history: Option<HistoryReport>) -> LogsReport {
+        LogsReport {
+            schema: SCHEMA,
+            protocol: self.protocol,
+            verdict: if exit == Exit::Inconclusive { "unknown" } else { exit.name() },
+            stopped: self.stopped.map(why_stopped),
+            logs: Arc::clone(&self.reports),
+            history,
+            explanations: self.explanations(),
+            seconds: self.took.as_secs_f64(),
+            peak_memory_bytes: memory::peak(),
+            error: None,
+        }
     }
 
     /// Returns the sentences that explain the violation in the history of the clients.

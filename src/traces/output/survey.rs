@@ -8,22 +8,25 @@ use consistency::guarantees::{self, Finding};
 use consistency::survey::{self, Writes};
 use history::{Format, History, Timeline};
 use linearize::Reason;
-use serde_json::{Value, json};
 
 use super::contradiction_explanation::label;
 use super::judged::Verdict;
+use super::report::{BrokenGuarantee, GuaranteeRow, Outage, SurveyReport, WriteCounts};
 use super::section::why_stopped;
 use super::violation::bars;
 use crate::shared::output::formatting::{
     BOLD, DIM, and, counted, fact, listed, paragraph, seconds, thousands, width,
 };
+use crate::shared::output::json::Pairs;
 use crate::shared::output::style::one_line;
 
+/// What a history shows without a search.
 pub(crate) struct Survey {
     pub(super) guarantees: guarantees::GuaranteeReport,
     /// Why the guarantees have no verdict.
     stopped: Option<Reason>,
     timeline: Timeline,
+    /// The beginning and the end of the longest outage, in nanoseconds.
     outage: Option<(u64, u64)>,
     writes: Option<Writes>,
 }
@@ -86,7 +89,7 @@ impl Survey {
             .filter(|(_, names)| !names.is_empty());
         let verdicts: Vec<_> =
             verdicts.map(|(verb, names)| format!("{verb} {}", and(&names))).collect();
-        let writes = self.writes.map(|Writes { acknowledged, unconfirmed, never_read, .. }| {
+        let writes = self.writes.map(|Writes { acknowledged, unconfirmed, never_read }| {
             let [all, unconfirmed, never_read] =
                 [acknowledged, unconfirmed, never_read].map(thousands);
             format!(
@@ -142,27 +145,32 @@ impl Survey {
         self.guarantees.findings.first().map(shown).unwrap_or_default()
     }
 
-    pub(super) fn json(&self, history: &History) -> Value {
-        let finding = |finding: &Finding| {
-            let rows = finding.rows.iter().enumerate().map(|(index, row)| {
-                let (file, line) = (&history.files[row.origin.file].name, row.origin.line);
-                json!({ "label": label(index), "text": row.text, "file": file, "line": line })
-            });
-            json!({ "breaks": finding.guarantee.name(), "argument": finding.sentence, "rows": rows.collect::<Value>() })
+    pub(super) fn report(&self, history: &History) -> SurveyReport {
+        let row = |(index, row): (usize, &guarantees::Row)| GuaranteeRow {
+            label: label(index),
+            text: row.text.clone(),
+            file: history.files[row.origin.file].name.clone(),
+            line: row.origin.line,
+        };
+        let finding = |finding: &Finding| BrokenGuarantee {
+            breaks: finding.guarantee.name(),
+            argument: finding.sentence.clone(),
+            rows: finding.rows.iter().enumerate().map(row).collect(),
         };
         let kept = self.guarantees.kept.iter().map(|one| (*one, "kept"));
         let all = kept.chain(self.guarantees.findings.iter().map(|one| (one.guarantee, "broken")));
         let all = all.chain(self.guarantees.untested.iter().map(|(one, _)| (*one, "untested")));
-        json!({
-            "guarantees": Value::from_iter(all.map(|(one, verdict)| (one.name(), verdict))),
-            "findings": Value::from_iter(self.guarantees.findings.iter().map(finding)),
-            "outage": self.outage.map(|(from, to)| {
-                json!({ "from_seconds": from as f64 / 1e9, "seconds": (to - from) as f64 / 1e9 })
+        SurveyReport {
+            guarantees: Pairs(all.map(|(one, verdict)| (one.name(), verdict)).collect()),
+            findings: self.guarantees.findings.iter().map(finding).collect(),
+            outage: self.outage.map(|(from, to)| Outage {
+                from_seconds: from as f64 / 1e9,
+                seconds: (to - from) as f64 / 1e9,
             }),
-            "writes": self.writes.map(|Writes { acknowledged, unconfirmed, never_read, .. }| {
-                json!({ "acknowledged": acknowledged, "unconfirmed": unconfirmed, "never_read": never_read })
+            writes: self.writes.map(|Writes { acknowledged, unconfirmed, never_read }| {
+                WriteCounts { acknowledged, unconfirmed, never_read }
             }),
-        })
+        }
     }
 }
 

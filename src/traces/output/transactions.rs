@@ -12,20 +12,22 @@ use consistency::isolation::{
 use consistency::judge::JudgeOptions;
 use explorer::HistoryPage;
 use history::{Format, History, NilRead, Outcome, Value};
-use serde_json::json;
 
 use super::judged::{self, Judged, WORDS};
-use super::transactions_json::finding;
+use super::report::{AnomalyReport, AssumptionReport, Evidence, LevelReport, TransactionsReport};
 use super::violation::{bars, has_several_files, recorded_place};
 use crate::shared::output::formatting::{
     BOLD, DIM, and, counted, fact, fitted_table, padded, paragraph, thousands, width,
 };
+use crate::shared::output::json::Pairs;
 
+/// The name by which reports call the checker of isolation levels.
 const ENGINE: &str = "dependencies";
 
 /// Largest number of transactions that are drawn for an example. The JSON has all of them.
 const MOST_DRAWN: usize = 30;
 
+/// Transactions with their verdicts.
 pub(crate) struct Transactions {
     pub(crate) history: History,
     pub(crate) options: Options,
@@ -92,13 +94,20 @@ impl Judged for Transactions {
         text
     }
 
-    fn work(&self) -> (String, Duration, String) {
+    fn engines(&self) -> String {
+        ENGINE.to_owned()
+    }
+
+    fn elapsed(&self) -> Duration {
+        self.report.elapsed
+    }
+
+    fn other_levels(&self) -> String {
         let strongest = Vec::from_iter(self.report.strongest_kept().into_iter().map(Level::name));
-        let line = match self.report.findings.is_empty() || strongest.is_empty() {
+        match self.report.findings.is_empty() || strongest.is_empty() {
             true => String::new(),
             false => fact("strongest", &format!("keeps {}", and(&strongest))),
-        };
-        (ENGINE.to_owned(), self.report.elapsed, line)
+        }
     }
 
     fn notes(&self) -> Vec<String> {
@@ -135,25 +144,31 @@ impl Judged for Transactions {
         main.map(|one| self.argument(one) + &self.further(one)).unwrap_or_default() + &self.levels()
     }
 
-    fn json(&self) -> serde_json::Value {
+    fn report(&self, level: &'static str) -> LevelReport {
         let Transactions { history, report, .. } = self;
         let levels = report.verdicts.iter().map(|(level, verdict)| (level.name(), verdict.name()));
-        let assumption = |(name, text)| json!({ "name": name, "text": text });
-        json!({
-            "object": OBJECT,
-            "operations": history.operations.len(),
-            "keys": history.keys(),
-            "engine": ENGINE,
-            "workload": self.workload(),
-            "level": self.options.level.name(),
-            "levels": serde_json::Value::from_iter(levels),
-            "strongest": Vec::from_iter(report.strongest_kept().into_iter().map(Level::name)),
-            "anomalies": Vec::from_iter(report.findings.iter().map(|one| finding(history, one))),
-            "assumptions": Vec::from_iter(self.assumptions().into_iter().map(assumption)),
-            "failed": self.failed(),
-            "pending_seen": report.proved_by_reads,
-            "depends_on": self.depends_on,
-        })
+        let assumption = |(name, text)| AssumptionReport { name, text };
+        LevelReport {
+            object: OBJECT,
+            operations: history.operations.len(),
+            keys: history.keys(),
+            engine: self.engines(),
+            evidence: Evidence::Transactions(TransactionsReport {
+                workload: self.workload(),
+                level,
+                levels: Pairs(levels.collect()),
+                strongest: report.strongest_kept().into_iter().map(Level::name).collect(),
+                anomalies: report
+                    .findings
+                    .iter()
+                    .map(|one| AnomalyReport::of(history, one))
+                    .collect(),
+                assumptions: self.assumptions().into_iter().map(assumption).collect(),
+                failed: self.failed(),
+                pending_seen: report.proved_by_reads,
+                depends_on: self.depends_on.clone(),
+            }),
+        }
     }
 
     fn witness(&self) -> Result<Vec<Vec<u32>>, &'static str> {

@@ -3,11 +3,9 @@
 use std::cmp::Reverse;
 
 use registry::SCHEMA;
-use serde::ser::SerializeMap;
-use serde::{Serialize, Serializer};
-use serde_json::{Value, json};
 
 use super::recording::Recording;
+use super::report::{HistoryReport, LeftOut, LogsReport, SeveralReport, ValidationReport};
 use super::section::{SUITE, Section, joined};
 use super::server_logs::ServerLogs;
 use crate::shared::output::formatting::{BOLD, counted, paragraph, thousands, width};
@@ -23,6 +21,7 @@ pub(crate) const MOST_IN_FULL: usize = 10;
 /// Largest number of names in a line about several files. The JSON has all names.
 const MOST_NAMED: usize = 3;
 
+/// The results for all histories and logs that the user has named.
 #[derive(Default)]
 pub(crate) struct Validation {
     pub(crate) histories: Vec<Section>,
@@ -35,38 +34,6 @@ pub(crate) struct Validation {
     pub(crate) errors: Vec<Failure>,
 }
 
-/// A file or a directory without a verdict, and the reason.
-#[derive(Serialize)]
-pub(crate) struct LeftOut {
-    file: String,
-    reason: String,
-}
-
-impl LeftOut {
-    pub(crate) fn new(file: &str, reason: &str) -> LeftOut {
-        LeftOut { file: file.to_owned(), reason: reason.to_owned() }
-    }
-}
-
-/// The report in JSON. Those on logs are written directly, because a tree of thousands of regions takes gigabytes.
-pub(crate) struct Json<'a> {
-    fields: Value,
-    logs: Option<&'a ServerLogs>,
-}
-
-impl Serialize for Json<'_> {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let mut map = serializer.serialize_map(None)?;
-        for (key, value) in self.fields.as_object().into_iter().flatten() {
-            match self.logs.filter(|_| key == "logs") {
-                Some(logs) => map.serialize_entry(key, &logs.reports)?,
-                None => map.serialize_entry(key, value)?,
-            }
-        }
-        map.end()
-    }
-}
-
 impl Validation {
     pub(crate) fn has_verdict(&self) -> bool {
         self.judged().next().is_some() || self.logs.iter().any(|logs| !logs.reports.is_empty())
@@ -76,16 +43,15 @@ impl Validation {
         self.histories.iter().filter(|section| section.verdict.is_some())
     }
 
-    /// Returns the outcome, and the report in JSON.
-    pub(crate) fn report(&self) -> (Outcome, Json<'_>) {
-        let (outcome, fields) = match (&self.logs, &self.histories[..]) {
+    /// Returns the outcome, and the report that is written as JSON.
+    pub(crate) fn report(&self) -> (Outcome, ValidationReport) {
+        match (&self.logs, &self.histories[..]) {
             (Some(logs), _) => self.with_logs(logs),
             (None, [only]) if self.left_out.is_empty() && self.errors.is_empty() => {
-                (joined(vec![only.outcome.clone()]), only.json.clone())
+                (joined(vec![only.outcome.clone()]), ValidationReport::Single(only.report.clone()))
             }
             (None, _) => self.several(),
-        };
-        (outcome, Json { fields, logs: self.logs.as_ref() })
+        }
     }
 
     fn failed(&self) -> impl Iterator<Item = Check> {
@@ -95,7 +61,7 @@ impl Validation {
         })
     }
 
-    fn with_logs(&self, logs: &ServerLogs) -> (Outcome, Value) {
+    fn with_logs(&self, logs: &ServerLogs) -> (Outcome, ValidationReport) {
         let mut parts = logs.outcomes();
         parts.extend(self.histories.iter().map(|history| history.outcome.clone()));
         if let (Some(history), sentences @ [_, ..]) = (parts.last_mut(), &logs.explanations()[..]) {
@@ -111,14 +77,14 @@ impl Validation {
         let mut outcome = joined(parts);
         outcome.not_checked.extend(logs.unchecked_fields());
         let worst = self.judged().min_by_key(|one| Reverse(one.outcome.exit()));
-        let mut json = logs.json(outcome.exit(), worst.map(|one| &one.json));
-        if let Some(failure) = self.errors.first() {
-            json["error"] = error(failure);
-        }
-        (outcome, json)
+        let report = LogsReport {
+            error: self.errors.first().map(error),
+            ..logs.report(outcome.exit(), worst.and_then(|one| one.report.clone()))
+        };
+        (outcome, ValidationReport::WithLogs(report))
     }
 
-    fn several(&self) -> (Outcome, Value) {
+    fn several(&self) -> (Outcome, ValidationReport) {
         let mut judged = Vec::from_iter(self.judged());
         judged.sort_by_key(|section| Reverse(section.outcome.exit()));
         let unread = self.histories.iter().filter(|section| section.verdict.is_none());
@@ -132,26 +98,31 @@ impl Validation {
         let left_out = self.left_out.iter().map(|one| format!("{}: {}", one.file, one.reason));
         outcome.not_checked.extend(left_out);
 
-        let mut json = self.fields_of_worst();
-        json["recordings"] = self.judged().map(|one| one.json.clone()).collect();
-        json["errors"] = self.errors.iter().map(error).collect();
-        (json["left_out"], json["unread"]) = (json!(self.left_out), json!(unread));
-        (outcome, json)
+        let report = SeveralReport {
+            worst: self.worst(),
+            recordings: self.judged().filter_map(|one| one.report.clone()).collect(),
+            errors: self.errors.iter().map(error).collect(),
+            left_out: self.left_out.clone(),
+            unread,
+        };
+        (outcome, ValidationReport::Several(report))
     }
 
     /// Returns the report on the worst recording. One that passes never stands for a file without a verdict.
-    fn fields_of_worst(&self) -> Value {
+    fn worst(&self) -> Option<HistoryReport> {
         let rank = |one: &&Section| Reverse((one.outcome.exit(), one.verdict.is_some()));
         let worst = self.histories.iter().min_by_key(rank);
         if self.errors.is_empty() {
-            return worst.map(|one| one.json.clone()).unwrap_or_default();
+            return worst?.report.clone();
         }
-        let mut json = match worst.filter(|one| one.outcome.exit() != Exit::Holds) {
-            Some(worst) => worst.json.clone(),
-            None => json!({ "schema": SCHEMA, "core": null }),
-        };
-        json["verdict"] = Exit::Failed.name().into();
-        json
+        match worst.filter(|one| one.outcome.exit() != Exit::Holds) {
+            Some(worst) => worst.report.clone().map(HistoryReport::beside_error),
+            None => Some(HistoryReport::Failed {
+                schema: SCHEMA,
+                core: (),
+                verdict: Exit::Failed.name(),
+            }),
+        }
     }
 
     fn details(&self, judged: &[&Section], unread: &[LeftOut]) -> String {

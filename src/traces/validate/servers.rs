@@ -37,7 +37,7 @@ pub(super) fn check(plan: &Plan, (protocol, found): Logs, all: &mut Validation) 
         program: plan.context.program(),
         protocol: protocol.name(),
         paths: plan.names(),
-        reports,
+        reports: reports.into(),
         joined,
         stopped: found.as_ref().err().or(stopped.get()).copied(),
         took: began.elapsed(),
