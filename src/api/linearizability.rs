@@ -1,7 +1,7 @@
 //! Checks whether a [`History`] is linearizable.
 //!
-//! [`check`] chooses among the built-in [`objects`]; [`judge_as`] also takes the object and a weaker [`Level`]. For a data
-//! type of your own, implement [`Object`] and [`Recorded`], as `examples/own_object.rs` does.
+//! [`check`] chooses among the built-in [`objects`]. For a data type of your own,
+//! implement [`Object`] and [`Recorded`], as `examples/own_object.rs` does.
 //!
 //! ```
 //! use quorate::history::{ReadOptions, Source, read};
@@ -20,19 +20,20 @@
 
 use std::time::Duration;
 
+use consistency::judge::{firmly, judge_as};
 use history::History;
 
 #[doc(inline)]
 pub use consistency::judge::{
-    Answer, Judge, JudgeOptions, Judgement, Misuse, Of, Recorded, Refusal, Translated, has_failed,
-    has_result, judge_as, key, operations_with,
+    Answer, Judge, JudgeOptions, Judgement, KeyStates, Misuse, Numbers, Of, Recorded, Refusal,
+    StateChange, StateWords, Translated, Weaker, has_failed, has_result, key, operations_with,
 };
 #[doc(inline)]
 pub use consistency::{OBJECTS, objects};
 #[doc(inline)]
-pub use linearize::{Attention, Contradiction, Core, Level, Limits, Object, Reason};
+pub use linearize::{Attention, Contradiction, Core, Entry, Level, Limits, Object, Reason};
 
-/// Time for shrinking a violation, and again for the weaker levels.
+/// Time for shrinking a violation, and again for the weaker levels, so that both together delay a test by a second.
 const EXPLAIN_TIME: Duration = Duration::from_millis(500);
 
 /// Checks a history against the object that it names, or else the first of [`OBJECTS`] that has all its functions.
@@ -50,5 +51,5 @@ pub fn check(history: &mut History, limits: &Limits) -> Result<Judgement, Refusa
         attention: &Attention::default(),
     };
     let judge = |history: &mut History| judge_as(OBJECTS, None, history, &options);
-    Ok(consistency::judge::firmly(OBJECTS, None, history, &options, judge)?.1)
+    Ok(firmly(OBJECTS, None, history, &options, judge)?.1)
 }

@@ -5,8 +5,9 @@ use diagnosis::{Account, Clue, Moment, Pattern};
 
 use crate::shared::output::formatting::{BOLD, paragraph, width};
 
-/// Numbers of the latest periods and elections that the terminal shows.
+/// Number of the latest periods that the terminal shows. They fill about one screen, and the page has the rest.
 const PERIODS: usize = 24;
+/// The same for elections, each of which takes more lines.
 const ELECTIONS: usize = 20;
 
 /// Returns the text, and the lines that it cites. `check` is the command that checks the protocol's model.
@@ -92,6 +93,7 @@ fn folder(account: &Account) -> &str {
     folder
 }
 
+/// The text so far, and what its rows need not repeat.
 struct Rows<'a> {
     text: String,
     /// The date of the last row.

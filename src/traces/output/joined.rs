@@ -7,7 +7,7 @@ use history::{Function, History, Operation, Outcome};
 
 use super::contradiction_explanation::describe;
 
-/// Greatest number of operations that are tied to their entries.
+/// Greatest number of operations that are tied to their entries. Each gets a sentence of its own.
 const MOST_OPERATIONS: usize = 6;
 
 /// The operations of a violation whose entries explain it.
@@ -15,6 +15,7 @@ pub(crate) struct Joined {
     operations: Vec<Tied>,
 }
 
+/// An operation with the version of the entry behind it.
 struct Tied {
     /// The operation in a few words, with its line.
     name: String,

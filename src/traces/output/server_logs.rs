@@ -22,7 +22,7 @@ use crate::shared::output::outcome::{Check, Outcome};
 use crate::shared::runtime::error::Exit;
 use crate::shared::runtime::memory;
 
-/// Greatest number of seeded bugs that the text names after the best ones.
+/// Greatest number of seeded bugs that the text names after the best ones. They share one sentence.
 const MOST_OTHER_SUSPECTS: usize = 3;
 
 /// Greatest number of reports in the terminal and on the page. A store of TiKV has thousands of regions.

@@ -1,8 +1,10 @@
 //! Turns the lines around a verdict on the logs of servers into a trace for the explorer.
 
-use diagnosis::{ClusterReport, Excerpt, Refusal, ShownLine, Snapshot, Verdict};
+use conformance::Quote;
+use diagnosis::{Account, ClusterReport, Excerpt, Refusal, ShownLine, Snapshot, Verdict};
 use explorer::trace::{CheckName, LogFindings, ObservedLine, ObservedRun};
 use registry::{ActorView, EventView, LogOf, MessageView, Picture, StateView, compact};
+use serde::Serialize;
 use serde_json::{Value, json};
 
 use super::server_logs::{MOST_SHOWN, NO_INVARIANT, ServerLogs, charge, diagnosis};
@@ -105,18 +107,40 @@ fn verdict(logs: &ServerLogs, report: &ClusterReport) -> Vec<String> {
     details
 }
 
-/// Returns the values that differ, and the line that has set them, with its row if the page has it.
+/// What the page marks at a refused line.
+#[derive(Serialize)]
+struct Marks {
+    /// For each field that differs: its name, its value in the log, and its value in the model.
+    fields: Vec<[String; 3]>,
+    /// The line that has set them.
+    earlier: Option<String>,
+    /// The row of that line, from 1, if the page has it.
+    row: Option<usize>,
+}
+
 fn marks(refusal: &Refusal, lines: &[ShownLine]) -> Value {
-    let fields = refusal
-        .fields
-        .iter()
-        .map(|one| json!([one.field, compact(&one.seen), compact(&one.model)]));
+    let fields = refusal.fields.iter();
     let row = lines.iter().rposition(|line| Some(&line.at) == refusal.earlier.as_ref());
-    json!({
-        "fields": Value::from_iter(fields),
-        "earlier": refusal.earlier.as_ref().map(ToString::to_string),
-        "row": row.map(|row| row + 1),
+    json!(Marks {
+        fields: fields
+            .map(|one| [one.field.clone(), compact(&one.seen), compact(&one.model)])
+            .collect(),
+        earlier: refusal.earlier.as_ref().map(ToString::to_string),
+        row: row.map(|row| row + 1),
     })
+}
+
+/// The account of one cluster, with what the page shows around it.
+#[derive(Serialize)]
+struct ShownAccount<'a> {
+    #[serde(flatten)]
+    account: &'a Account,
+    title: String,
+    /// Whether the logs lack evidence.
+    has_gaps: bool,
+    errors: &'a [Quote],
+    /// For each pattern of elections: a sentence, and the command that it introduces.
+    advice: Vec<(String, String)>,
 }
 
 fn account(logs: &ServerLogs, report: &ClusterReport) -> Option<Value> {
@@ -128,12 +152,13 @@ fn account(logs: &ServerLogs, report: &ClusterReport) -> Option<Value> {
         .flat_map(|pattern| super::account::advice(pattern, &check))
         .collect();
     let cluster = report.cluster.as_ref().map(|cluster| format!(" ({cluster})"));
-    let mut shown = json!(account);
-    shown["title"] = format!("Who led when{}", cluster.unwrap_or_default()).into();
-    shown["has_gaps"] = (!report.missing.is_empty()).into();
-    shown["errors"] = json!(report.errors);
-    shown["advice"] = json!(advice);
-    Some(shown)
+    Some(json!(ShownAccount {
+        account,
+        title: format!("Who led when{}", cluster.unwrap_or_default()),
+        has_gaps: !report.missing.is_empty(),
+        errors: &report.errors,
+        advice,
+    }))
 }
 
 /// `downs` says whether the server is down before and after the line.

@@ -429,6 +429,7 @@ fn file_and_line(history: &History, place: u32) -> String {
 
 /// Names the lines of the first transactions of a finding.
 fn lines(history: &History, finding: &Finding) -> String {
+    /// The names are part of a headline. The drawing below it has all transactions.
     const MOST_NAMED: usize = 5;
     let place = |place: &u32| recorded_place(history, *place).replacen(", ", "", 1);
     let mut all: Vec<String> = finding.transactions.iter().take(MOST_NAMED).map(place).collect();

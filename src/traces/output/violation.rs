@@ -97,6 +97,7 @@ pub(super) fn contradiction(history: &History, core: &Core) -> String {
 
 /// Shows the last changes of a model's state before the first operation that does not fit.
 pub(super) fn last_steps(history: &History, found: &KeyStates) -> Option<String> {
+    /// Only the last changes matter for the operation that does not fit.
     const MOST_SHOWN: usize = 4;
     let refused = found.unexplained?;
     let operation = |word: &str, place: u32| {
@@ -161,7 +162,8 @@ pub(super) fn has_several_files(history: &History) -> bool {
     firsts.zip(ends).filter(|(first, end)| first < end).count() > 1
 }
 
-/// Maximum number of columns between two successive calls or returns in the drawing.
+/// Maximum number of columns between two successive calls or returns in the drawing, so that the bars of a few
+/// operations leave room for their texts.
 const WIDEST_GAP: usize = 6;
 
 /// Draws a bar for each pair of a call and a return. The bars show the order of calls and returns, but their

@@ -125,6 +125,7 @@ impl View {
 /// Without `--time-limit`, other readings get this time, and [`TRIALS`] times that of the verdict. They can be much
 /// harder than the history itself.
 const TIME_FOR_GUESSES: Duration = Duration::from_secs(30);
+/// A history may have dozens of guesses, each of which needs a verdict of its own.
 const TRIALS: u32 = 100;
 
 /// Judges a history, and makes the verdict unknown if something that was ignored or assumed can have decided it.

@@ -19,6 +19,8 @@ use crate::shared::runtime::waiting;
 /// A protocol with its logs, or with the reason why the search for them has stopped.
 pub(super) type Logs = (&'static dyn Listed, Result<conformance::Found, Reason>);
 
+/// Time to look for logs that the user has not asked to check. The report is printed by then, and the command should
+/// end.
 const ADVICE_TIME: Duration = Duration::from_secs(2);
 
 /// Finds the files, and checks that the plan is possible for them.

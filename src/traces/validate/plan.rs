@@ -210,9 +210,13 @@ impl Plan {
 
     /// Says why a history with this many operations must not be drawn, which cannot be stopped once it has begun.
     pub(super) fn why_not_drawn(&self, operations: usize) -> Option<&'static str> {
+        /// A page with so few operations takes no noticeable time, even after Ctrl-C.
         const QUICKLY_DRAWN: usize = 5_000;
+        /// The explorer puts no more operations on a page.
         const MOST_DRAWN: usize = 50_000;
+        /// Estimated memory for an operation on the page: its view, and its JSON.
         const BYTES_PER_DRAWN: usize = 1_500;
+        /// Estimated memory for the indices over all operations.
         const BYTES_PER_OTHER: usize = 32;
         let needed = operations.min(MOST_DRAWN) * BYTES_PER_DRAWN + operations * BYTES_PER_OTHER;
         if self.memory_limit.is_some_and(|most| memory::resident() + needed as u64 > most) {

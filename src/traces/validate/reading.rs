@@ -28,7 +28,8 @@ fn unreadable(error: formats::Error) -> Failure {
     Failure::new(Kind::File, error.to_string())
 }
 
-/// Number of bytes that are read between two checks of the memory limit.
+/// Number of bytes that are read between two checks of the memory limit. A check needs a system call, and the history
+/// grows by only a few megabytes in between.
 const LOOK_EVERY: u64 = 4 << 20;
 
 /// Reads the files on a thread of their own, because a pipe can block for ever.

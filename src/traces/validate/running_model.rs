@@ -13,7 +13,7 @@ use history::History;
 use crate::shared::runtime::error::{Failure, Kind};
 use crate::traces::output::why_stopped;
 
-/// Time that a model has to end by itself.
+/// Time that a model has to end by itself. Its work is done, so it only has to clean up.
 const GRACE: Duration = Duration::from_secs(1);
 
 /// A running model. Dropping it ends its process.

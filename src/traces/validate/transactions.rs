@@ -7,7 +7,7 @@ use consistency::isolation::{
 };
 use consistency::judge::as_transactions;
 use history::{History, NilRead, StepKind};
-use linearize::Level as Consistency;
+use linearize::{Level as Consistency, Limits};
 
 use super::plan::Plan;
 use crate::shared::runtime::error::{Failure, Kind};
@@ -50,10 +50,13 @@ pub(super) fn judge(plan: &Plan, history: History) -> Result<Transactions, Failu
         );
         return Err(failure.hint("assume sequential-keys instead"));
     }
-    let mut options = Options::default();
-    (options.level, options.any_initial) = (level, plan.args.any_initial);
-    (options.assumptions, options.time_for_others) = (plan.assumptions.clone(), plan.explain_time);
-    (options.limits.time, options.limits.memory) = (plan.time_limit, plan.memory_limit);
+    let options = Options {
+        level,
+        assumptions: plan.assumptions.clone(),
+        any_initial: plan.args.any_initial,
+        limits: Limits { time: plan.time_limit, memory: plan.memory_limit, ..Limits::default() },
+        time_for_others: plan.explain_time,
+    };
     let report = isolation::judge(&history, &options, &plan.attention.interrupt);
     Ok(Transactions { history, options, report, depends_on: Vec::new() })
 }

@@ -12,6 +12,7 @@ use crate::shared::runtime::error::Failure;
 use crate::shared::runtime::waiting;
 use crate::traces::args::JudgingArgs;
 
+/// The limit if the user has set none, because a visitor waits for the page and cannot press Ctrl-C.
 const TIME_LIMIT: Duration = Duration::from_secs(60);
 
 pub(crate) fn validate(

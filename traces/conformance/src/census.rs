@@ -35,6 +35,7 @@ pub(crate) struct Census {
     name: String,
 }
 
+/// A field of the format, with whether some line has it, and whether some line lacks it.
 struct Field {
     name: &'static str,
     is_shown: bool,

@@ -1,23 +1,28 @@
-//! Holds the logs of real servers against the models that `quorate check` explores.
+//! Trace validation: reads the logs of real servers, and finds the steps of a model that explain their lines. The models
+//! are those that `quorate check` explores.
 //!
-//! [`Listed::find`] recognises logs, and [`Listed::judge`] returns a [`Report`]: whether steps of the model explain
-//! every line, and otherwise the first line that no step explains, with the seeded bugs that do explain it. A protocol
-//! takes part by implementing [`Protocol`]; [`PROTOCOLS`] lists those that come with Quorate.
+//! [`Found`] recognises and reads logs, [`Listed::survey`] prepares them, and a [`Pass`] explains as many lines as it
+//! can. [`PROTOCOLS`] lists the protocols. This crate has what runs for each line. It gives no verdict, and knows no
+//! history of clients: the crate `diagnosis` runs the passes, and makes the report.
 //!
-//! # The passes
+//! # In reading order
 //!
-//! 1. **Reading.** A reader in `formats/` turns each line into the protocol's `Line`, in which any field may be
-//!    missing. `spool.rs` keeps the lines of each server in a temporary file, so memory hardly grows with the logs.
-//!    Only the sentences of stock servers are sorted in memory, by `text_logs/`.
-//! 2. **The survey** finds out which kinds of events the logs show, where they begin, and who the first members are.
-//! 3. **Explaining.** `schedule.rs` needs no clock. A message that was said can arrive at any later time, so each
-//!    server goes on until it needs a message that nobody has said yet. A line is refused only when no server can go
-//!    on.
-//! 4. **Diagnosis.** After a refusal, `judge.rs` repeats the third pass from the first line with each seeded bug,
-//!    because a crash can hide a cause long before a line shows it.
+//! 1. **Finding.** `found.rs` gives each file of `input/` its [`Format`].
+//! 2. **Reading.** A reader in a protocol's `formats/` turns each line into the protocol's `Line`, in which any field
+//!    may be missing, and adds it to the [`Logs`]. `lines/spool.rs` keeps the lines of each server in a temporary file,
+//!    so memory hardly grows with the logs. `event_lines/` has the syntax of Quorate's own lines. Only the sentences of
+//!    stock servers are sorted in memory, by `text_logs/`.
+//! 3. **The survey** (`validation/case.rs`) finds out which kinds of events the logs show, where they begin, and who the
+//!    first members are.
+//! 4. **A pass** (`validation/schedule.rs`) needs no clock. A message that was said can arrive at any later time, so
+//!    each server goes on until it needs a message that nobody has said yet. The pass ends when no server can go on.
+//! 5. `protocols/` has a folder for each protocol, which implements the traits of `validation/protocol.rs`. `cluster/`
+//!    has the servers and logs that they share.
 //!
-//! A reader also says what its logs may lack, and may find a contradiction that no gap explains (`evidence.rs`). A line
-//! without a step is refused only if no gap is possible. `account/` tells of leaders and elections, whatever the verdict.
+//! A stock server is a `Dialect`: tables that translate its sentences into [observations](observed) about roles and
+//! votes, and its alarms and errors into *troubles*.
+//!
+//! A reader also says what its logs may lack ([`Gaps`]), and may find a [`Contradiction`] that no gap explains.
 //!
 //! # The kernel and the search
 //!
@@ -36,20 +41,17 @@
 //! between two lines. Depending on the protocol, it keeps 1 to 16 possible states of a server. A mistake in the
 //! search can refuse a good log, but cannot accept a bad one.
 //!
-//! # Tests
+//! # Invariants
 //!
-//! **Invariant:** the kernel is safe. Each protocol's `tests.rs` explores it in small scopes, with every step and every
+//! The kernel is safe. Each protocol's `tests.rs` explores it in small scopes, with every step and every
 //! weaker message. No property breaks there, and most seeded bugs break one.
 //!
-//! **Invariant:** each path of a correct model conforms, and a counterexample to a seeded bug that logs can show is
+//! Each path of a correct model conforms, and a counterexample to a seeded bug that logs can show is
 //! refused. Tested by `traces/conformance/tests/model_runs.rs`.
 //!
-//! **Invariant:** clusters on TiKV's crate conform, in any order of their logs, and an injected mistake is refused at
+//! Clusters on TiKV's crate conform, in any order of their logs, and an injected bug is refused at
 //! the first line that shows it. Tested by `seeded_runs.rs`. `mutated_logs.rs` changes single fields, and compares the
 //! verdict with that of a simple monitor.
-//!
-//! **Invariant:** no missing, repeated or rearranged lines or files get healthy stock servers refused. Tested by
-//! `incomplete_logs.rs` and `incomplete_disks.rs`.
 
 mod census;
 mod cluster;

@@ -69,7 +69,7 @@ pub struct Logs<'a> {
     pub cuts: Cuts,
     pub(crate) census: Census,
     /// The reason why the lines get no verdict even if the model explains them all.
-    pub doubt: Option<String>,
+    pub why_inconclusive: Option<String>,
     /// Something that the model lacks, and that therefore also explains a line without a step.
     pub obstacle: Option<String>,
     /// What logs in this format may lack.
@@ -110,7 +110,7 @@ impl<'a> Logs<'a> {
             errors: Vec::new(),
             cuts: Cuts::None,
             census: Census::default(),
-            doubt: None,
+            why_inconclusive: None,
             obstacle: None,
             gaps: Gaps::None,
             is_complete: false,
@@ -159,7 +159,7 @@ impl<'a> Logs<'a> {
     /// Withholds the verdict, because a variable has vanished at this line of a log that writes no empty values.
     pub(crate) fn doubt_loss(&mut self, Place { file, line }: Place, variable: &str) {
         let file = &self.files[file as usize];
-        self.doubt = Some(format!(
+        self.why_inconclusive = Some(format!(
             "{file}:{line} lacks `{variable}`, which may be lost or only left out; also write null and 0"
         ));
     }

@@ -1,13 +1,34 @@
-//! Judges recorded histories: defines objects such as registers and queues, and decides whether an object that
-//! works correctly could have produced a history.
+//! Checks the histories that clients have recorded: linearizability and weaker levels for single operations, isolation
+//! levels for transactions, and the guarantees of a store with revisions.
 //!
-//! [`linearize`] has the engines that search for a valid order of the operations. [`objects`] has the objects
-//! that recordings are judged by; an object is one file there and one line in [`OBJECTS`]. [`judge`] translates
-//! a recording for an engine, and translates the engine's verdict back. [`generate`] makes random histories.
-//! [`isolation`] judges histories of transactions, and `guarantees` the revisions and watches of a store.
+//! This crate knows no protocol and reads no file. It takes a [`history::History`], and returns verdicts that may be
+//! *unknown* at a limit. The engines that search for an order of single operations are in [`linearize`]. The crate
+//! `explanations` puts a violation into words. What stays here runs for each operation, and is optimised in every build
+//! for users. `docs/internals/histories.md` describes the methods.
 //!
-//! This crate knows no protocol and reads no file: recordings come from the crate `traces`. Without the feature
-//! `recordings`, this crate has only the engines.
+//! # In reading order
+//!
+//! 1. [`objects`] has the sequential specifications, such as a register and a queue. An object is one file there, and one
+//!    line in [`OBJECTS`].
+//! 2. [`judge`] connects objects and engines. It chooses the object, translates a history for an engine, and translates
+//!    the verdict back. `judge/own_model/` does the same for a user's model in another process.
+//! 3. [`isolation`] checks transactions by cycles of dependencies, as Elle does, and uses no object.
+//! 4. [`guarantees`] checks revisions and watches, for which no search is needed.
+//! 5. [`survey`] finds the longest outage, and the writes whose loss a history could not show.
+//! 6. [`generate`] and [`isolation::generate`] make random histories, with or without a planted violation.
+//!
+//! # Invariants
+//!
+//! The tests are in `tests/`.
+//!
+//! - A history is linearizable only after the order that an engine has found was verified, step by step on the object
+//!   (`judge/verification.rs`). `linearizability.rs` and `collections.rs` also compare the engines with brute force.
+//! - Changes of a history that keep its meaning keep its verdict: `metamorphic.rs`.
+//! - Transactions keep snapshot isolation or serializability only after `isolation/replay.rs` has run them in the order
+//!   that was found. `isolation.rs` compares the verdicts with the brute force of `isolation_oracle.rs`.
+//! - Each built-in object keeps its verdicts if it runs as a user's model: `own_models.rs`.
+//! - The guarantees have the verdicts of a comparison of all pairs: `guarantees.rs`.
+//! - A limit or an interrupt can make a verdict unknown, and never changes it: `limits.rs`.
 
 pub mod generate;
 pub mod guarantees;

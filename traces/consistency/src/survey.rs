@@ -1,5 +1,4 @@
 //! Facts about a recording that need no search: its longest outage, and the writes whose loss it could not show.
-//! Not part of the supported API.
 
 use history::{Format, Function, History, Key, Operation, Outcome, StepKind, Timeline, Value};
 use rustc_hash::FxHashMap;
@@ -58,7 +57,6 @@ pub fn longest_outage(history: &History, timeline: &Timeline) -> Option<(u64, u6
 
 /// The acknowledged writes of a recording.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Writes {
     /// Number of all of them. Each step of a transaction counts.
     pub acknowledged: u64,
@@ -130,6 +128,7 @@ pub fn writes(history: &History) -> Option<Writes> {
 #[derive(Default)]
 struct Seen(Vec<Reads>);
 
+/// What the reads of one key have seen.
 #[derive(Default)]
 struct Reads {
     /// For each value, the last return of an operation that has seen it.

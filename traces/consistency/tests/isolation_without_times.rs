@@ -147,9 +147,11 @@ fn a_large_history_gets_stronger_levels_only_on_request() {
 /// Two keys are overwritten. Each reader has a cause that has seen one of the new values, and reads the other old one.
 #[test]
 fn one_causality_violation_is_found_among_many_stale_readers() {
-    let mut options = Options::default();
-    options.level = Level { timing: Timing::Any, isolation: Isolation::Causal };
-    options.time_for_others = Some(std::time::Duration::ZERO);
+    let options = Options {
+        level: Level { timing: Timing::Any, isolation: Isolation::Causal },
+        time_for_others: Some(std::time::Duration::ZERO),
+        ..Options::default()
+    };
     for culprit in [None, Some(70), Some(515), Some(516), Some(12_999)] {
         let mut random = Rng::with_seed(1);
         let mut text =

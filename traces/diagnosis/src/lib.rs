@@ -24,7 +24,8 @@
 //! - No missing, repeated or rearranged lines or files get healthy stock servers refused: `incomplete_logs.rs` and
 //!   `incomplete_disks.rs`.
 //! - The account of a part of the logs claims nothing that the account of all logs contradicts: `subsets.rs`.
-//! - A stop never turns into the verdict *conforms*: `stops.rs`.
+//! - Logs with an alarm never conform: `troubles.rs`.
+//! - No stop accuses a healthy cluster, and a refusal outlasts each later stop: `stops.rs`.
 
 mod account;
 mod check;

@@ -147,7 +147,7 @@ impl Subject<'_> {
         } else if ended.usage.judged_steps == 0 && !self.logs.is_compared {
             Some(format!("no {unit} shows a step that the model can judge"))
         } else {
-            ended.usage.doubt.clone().or_else(|| self.logs.doubt.clone())
+            ended.usage.why_inconclusive.clone().or_else(|| self.logs.why_inconclusive.clone())
         }
     }
 

@@ -8,7 +8,7 @@ use history::{Function, History, Operation, Outcome, Value};
 
 use crate::differences::shortened;
 
-/// Largest number of elements that are looked for in the whole history.
+/// Largest number of elements that are looked for in the whole history. Each takes a pass over it.
 const MOST_ELEMENTS: usize = 40;
 
 /// Returns a sentence such as "Stale read: n3 returned 1 after 2 was acknowledged." about the operation `last`, which

@@ -7,7 +7,7 @@ use rustc_hash::{FxHashMap, FxHashSet};
 /// Number of characters from which a value may be shortened.
 const LONG: usize = 60;
 
-/// Largest number of elements that a clause names.
+/// Largest number of elements that a clause names, so that it stays a part of one sentence.
 const MOST_NAMED: usize = 5;
 
 /// Number of characters that are quoted from the place at which two values differ.

@@ -87,6 +87,7 @@ impl ShortReason {
 
     /// Says only that the last of these operations contradicts the others, of which it names the last two.
     pub fn naming(history: &History, places: &[u32], describe: Describe) -> Option<ShortReason> {
+        /// Each name has an operation and its line, so more would make the sentence unreadable.
         const MOST_NAMED: usize = 2;
         let narrator = Narrator { history, describe };
         let (&last, others) = places.split_last()?;

@@ -78,7 +78,7 @@ fn has_result(function: Function) -> bool {
     )
 }
 
-/// Largest number of operations that are listed and explained one by one.
+/// Largest number of operations that are listed and explained one by one. Their drawing then fills a screen.
 pub(crate) const MOST_EXPLAINED: usize = 40;
 
 /// Text for more than [`MOST_EXPLAINED`] operations that contradict each other. Reports replace it by a

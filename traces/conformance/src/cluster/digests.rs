@@ -8,7 +8,7 @@ use rustc_hash::FxHasher;
 use serde_json::Value;
 use serde_json::value::RawValue;
 
-/// Number of consecutive entries whose digests are stored together.
+/// Number of consecutive entries whose digests are stored together. They fill one cache line, and share one key.
 const BUCKET: u64 = 16;
 
 /// Returns the digest of a payload, which is never 0.

@@ -33,6 +33,7 @@ pub(crate) struct Branch<X> {
     pub(crate) facts: X,
 }
 
+/// A branch with its position in the tree.
 struct Node<X> {
     branch: Branch<X>,
     depth: u32,

@@ -41,7 +41,7 @@ impl Extend<u64> for Ranks {
     }
 }
 
-/// Greatest number of servers that a model can name in one step.
+/// Greatest number of servers that a model can name in one step, because its sets of servers are bytes.
 pub(crate) const SERVERS_OF_A_STEP: usize = 8;
 
 /// The servers that occur in a step, by their numbers in the model. The server that takes the step has the number 0.

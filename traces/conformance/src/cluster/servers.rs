@@ -6,7 +6,8 @@ use serde::{Deserialize, Serialize};
 /// A server, by its number from 0, in the order in which the logs name the servers.
 pub type Server = u8;
 
-/// Greatest number of servers that logs may name, including those that have been replaced.
+/// Greatest number of servers that logs may name, including those that have been replaced. A set of [`Servers`] has one
+/// bit for each.
 const MOST_SERVERS: usize = 64;
 
 /// A set of servers.

@@ -10,7 +10,8 @@ use tempfile::SpooledTempFile;
 
 use crate::cluster::servers::Server;
 
-/// Number of bytes of one server that are written and read together.
+/// Number of bytes of one server that are written and read together. Larger blocks need fewer system calls, but each
+/// pass keeps one for each server in memory.
 const BLOCK: usize = 32 << 10;
 
 /// Number of bytes up to which no temporary file is needed.

@@ -17,6 +17,7 @@ use crate::lines::glossary::{Glossary, Id};
 use crate::lines::observation::{Kind, Observation};
 use crate::lines::observed_cluster::{Cluster, Setting};
 
+/// Lines of one server, oldest first.
 type Lines = Vec<Observation>;
 
 /// Returns at least one cluster, which may have no lines.

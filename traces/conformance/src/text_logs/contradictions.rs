@@ -22,12 +22,14 @@ use crate::lines::observed_cluster::Cluster;
 
 /// No cluster is set up anew, and reaches the same term again, within this time.
 const MOMENT: Time = 10 * SECOND;
+/// Lines within this time are taken for one incident, such as a crash with its restart.
 const MINUTE: Time = 60 * SECOND;
 
 /// Every short run has these terms, so lines about them need more to show that they are of one run.
 const FIRST_TERMS: Term = 5;
 
-struct Inquiry<'a> {
+/// The search for a contradiction in one cluster, with the tables that all its rules use.
+struct Search<'a> {
     cluster: &'a Cluster,
     pace: &'a Pace<'a>,
     falls: Vec<Fall>,
@@ -39,6 +41,7 @@ struct Inquiry<'a> {
     resets: Vec<&'a Observation>,
 }
 
+/// A contradiction with its time, by which the first one is chosen.
 type Found = Option<(Time, Contradiction)>;
 
 /// Returns the earliest contradiction and suspicion. Fails if the lines are evidently of several clusters. After a
@@ -54,7 +57,7 @@ pub(super) fn first(
     {
         reached.entry(term).and_modify(|first| *first = time.min(*first)).or_insert(time);
     }
-    let inquiry = Inquiry {
+    let search = Search {
         cluster,
         pace,
         falls: cluster.logs.values().flat_map(|lines| eras::falls(lines)).collect(),
@@ -64,32 +67,32 @@ pub(super) fn first(
             line.kind == Kind::Forced || line.is_fresh() || line.is_start() && line.term.is_none()
         })?,
     };
-    if let Some(lines) = inquiry.mixed() {
+    if let Some(lines) = search.mixed() {
         return Err(mixture(lines, files));
     }
     pace.check()?;
     let mut named = FxHashMap::default();
     let mut claims = pace.over(cluster.lines()).filter_map(|line| line.term.zip(line.leader()));
     let is_disputed = claims.any(|(term, leader)| *named.entry(term).or_insert(leader) != leader);
-    let doubtful = is_disputed.then(|| inquiry.two_leaders(words, &|_, _| true)).flatten();
+    let doubtful = is_disputed.then(|| search.two_leaders(words, &|_, _| true)).flatten();
     let is_plain = |one: &Observation, later: &Observation| !one.is_guessed && !later.is_guessed;
-    let plain = doubtful.as_ref().and_then(|_| inquiry.two_leaders(words, &is_plain));
+    let plain = doubtful.as_ref().and_then(|_| search.two_leaders(words, &is_plain));
     let leaders = plain
         .as_ref()
-        .and_then(|_| inquiry.two_leaders(words, &|one, later| inquiry.are_of_one_era(one, later)));
-    let needs_gap = plain.is_some() && inquiry.falls.is_empty();
+        .and_then(|_| search.two_leaders(words, &|one, later| search.are_of_one_era(one, later)));
+    let needs_gap = plain.is_some() && search.falls.is_empty();
     let suspicion = plain.or(doubtful).map(|(_, found)| Suspicion { found, needs_gap });
     let in_one_line = cluster
         .logs
         .values()
-        .map(|lines| pace.over(lines).find_map(|line| inquiry.in_one_line(line)));
-    let lost = inquiry
+        .map(|lines| pace.over(lines).find_map(|line| search.in_one_line(line)));
+    let lost = search
         .falls
         .iter()
         .take(1000)
         .take_while(|_| pace.check().is_ok())
-        .map(|fall| inquiry.lost_term(fall));
-    let all = [leaders, inquiry.two_votes()].into_iter().chain(in_one_line).chain(lost);
+        .map(|fall| search.lost_term(fall));
+    let all = [leaders, search.two_votes()].into_iter().chain(in_one_line).chain(lost);
     Ok((all.flatten().min_by_key(|(time, _)| *time).map(|(_, found)| found), suspicion))
 }
 
@@ -131,7 +134,7 @@ fn received_vote(line: &Observation) -> Option<(Id, Term, Id)> {
     Some((line.peer.filter(|peer| is_vote && *peer != line.author)?, line.term?, line.author))
 }
 
-impl Inquiry<'_> {
+impl Search<'_> {
     fn found(
         &self,
         (earlier, line): (Option<&Observation>, &Observation),

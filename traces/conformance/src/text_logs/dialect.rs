@@ -40,6 +40,7 @@ pub(crate) struct Dialect {
     pub searcher: OnceLock<Searchers>,
 }
 
+/// Finds the lines of a dialect: all that it may understand, or only those of its complaints.
 pub(crate) struct Searchers {
     all: Marks,
     complaints: Marks,

@@ -22,6 +22,7 @@ pub(super) struct Stream {
     pub troubles: Troubles,
 }
 
+/// The lines of all hosts, after each has got its server.
 #[derive(Default)]
 pub(super) struct Hosts {
     pub streams: Vec<Stream>,
@@ -30,6 +31,7 @@ pub(super) struct Hosts {
     pub notes: Vec<String>,
 }
 
+/// The lines in one log and its rotated files.
 #[derive(Default)]
 struct Host {
     /// For each consensus group, the sentences in each file.

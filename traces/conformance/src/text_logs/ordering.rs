@@ -129,6 +129,7 @@ fn remove_copies(stretches: &mut Vec<Vec<Observation>>, pace: &Pace<'_>) {
 /// Moves the times of servers that see the same elections hours apart, or that vote before they are asked. Returns a
 /// note for each of them.
 pub(super) fn align_clocks(cluster: &mut Cluster) -> Vec<String> {
+    /// Nearly all time zones differ by multiples of half an hour.
     const ZONE: Time = 30 * 60 * SECOND;
     let (mut known, mut notes) = (BTreeMap::<_, (Time, bool)>::new(), Vec::new());
     let requests =

@@ -28,6 +28,7 @@ pub(crate) struct Marked<'a> {
     pub below: &'a [u8],
 }
 
+/// Sees each line that has a mark, and may end the scan.
 type Visitor<'a> = &'a mut (dyn FnMut(Marked<'_>) -> ControlFlow<()> + Send);
 
 impl Marks {

@@ -32,6 +32,7 @@ const LONGEST_DELAY: Time = 2 * SECOND;
 /// The number of a file, and the prefix by which a collector names a host in it.
 pub(super) type Origin = (u32, Option<Id>);
 
+/// The sentences and troubles in all files, by the log that they come from.
 #[derive(Default)]
 pub(super) struct Read {
     pub logs: BTreeMap<Origin, Log>,

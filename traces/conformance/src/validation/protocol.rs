@@ -187,7 +187,7 @@ pub struct Usage {
     /// Sentences about everything that was believed, or not judged.
     pub notes: Vec<String>,
     /// The reason why logs whose lines are all explained still get no verdict.
-    pub doubt: Option<String>,
+    pub why_inconclusive: Option<String>,
 }
 
 /// A kind of step of the model.

@@ -6,7 +6,8 @@ use smallvec::SmallVec;
 
 use crate::lines::spool::Place;
 
-/// Greatest number of hidden steps between two lines.
+/// Greatest number of hidden steps between two lines. This limit and the next two bound the time for one line. Reaching
+/// one can refuse a good log, but never accepts a bad one.
 const DEPTH: usize = 10;
 
 /// Greatest number of states that a search keeps for each number of steps.
@@ -74,6 +75,7 @@ pub(crate) struct Path<State, Step, Said> {
     pub(crate) said: Outbox<Said>,
 }
 
+/// The [`Path`] of the steps `S`.
 pub(crate) type PathOf<S> = Path<<S as Steps>::State, <S as Steps>::Step, <S as Steps>::Said>;
 
 impl<State, Step, Said> Path<State, Step, Said> {

@@ -7,7 +7,6 @@ use history::{History, Value};
 
 /// A promise of a store about its revisions or its watches.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Guarantee {
     /// A revision belongs to one write, and a write to one revision.
     UniqueRevisions,
@@ -49,7 +48,6 @@ impl Guarantee {
 
 /// A violation of a guarantee.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct Finding {
     /// The guarantee.
     pub guarantee: Guarantee,
@@ -61,7 +59,6 @@ pub struct Finding {
 
 /// An answer, or a response of a watch, in a finding.
 #[derive(Debug, Clone)]
-#[non_exhaustive]
 pub struct Row {
     /// What the client has received.
     pub text: String,

@@ -1,5 +1,5 @@
 //! Checks the guarantees of a store that numbers all its changes with one counter, as the page "etcd API guarantees"
-//! states them. Not part of the supported API.
+//! states them.
 //!
 //! The revisions give the order, so no search is needed: after sorting, the time is linear. A finding rests only on
 //! what clients have received. A missing answer, client or watch can hide a violation, but causes none, unless
@@ -22,7 +22,6 @@ use revisions::Changes;
 
 /// The verdicts on the guarantees.
 #[derive(Debug, Clone, Default)]
-#[non_exhaustive]
 pub struct GuaranteeReport {
     /// The guarantees that the recording has put to a test, and that it keeps.
     pub kept: Vec<Guarantee>,

@@ -22,12 +22,14 @@ use super::words::Words;
 use linearize::common::budget::Budget;
 use linearize::{Limits, Reason};
 
-/// Steps for all levels together that were not asked for, and for each search of a further attempt.
+/// Steps for all levels together that were not asked for, and for each search of a further attempt. That is a hundredth
+/// of what the verdict may take.
 const STEPS: u64 = 30_000_000;
 
 /// Largest number of registers whose likely value is replaced. Bounds the depth of the recursion.
 const MOST_CHOSEN: usize = 1000;
 
+/// The attempts so far, each with other initial values.
 struct Search<'a> {
     history: &'a History,
     options: &'a Options,

@@ -10,7 +10,6 @@ pub(super) const FUTURE_READ: &str = "future read";
 
 /// A kind of behaviour that some isolation levels forbid. Kinds are sorted by the weakest level that forbids them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Anomaly {
     /// A read returned a value that no transaction wrote.
     GarbageRead,
@@ -70,7 +69,6 @@ impl Anomaly {
 
 /// The reason why one transaction has to come before another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum DependencyKind {
     /// The second transaction read a value of the first.
     WriteRead,
@@ -99,7 +97,6 @@ impl DependencyKind {
 
 /// One step of a cycle.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Dependency {
     /// Index of the earlier transaction in the history.
     pub from: u32,
@@ -113,7 +110,6 @@ pub struct Dependency {
 
 /// An anomaly in a history, with one example.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Finding {
     /// Kind of the anomaly.
     pub anomaly: Anomaly,

@@ -13,7 +13,6 @@ const MOST_STALE: usize = 30;
 
 /// A history to generate.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Recipe {
     /// Whether keys are lists, and not registers.
     pub has_lists: bool,
@@ -39,7 +38,6 @@ pub struct Recipe {
 
 /// An anomaly that a [`Recipe`] can add.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Planted {
     /// A transaction sees only one of the two changes that another one makes: a cycle G-single.
     Cycle,
@@ -76,6 +74,7 @@ struct Running {
     is_pending: bool,
 }
 
+/// A process that runs one transaction after another.
 struct Client {
     process: u32,
     /// Number of commits when the client's last transaction ended. Later transactions of its session see them.
@@ -83,6 +82,7 @@ struct Client {
     running: Option<Running>,
 }
 
+/// The simulated database, which keeps all versions of each key, and records the history.
 struct Database<'a> {
     recipe: &'a Recipe,
     random: Rng,

@@ -130,6 +130,7 @@ pub(super) struct Graph {
     junction_times: Vec<u64>,
 }
 
+/// Collects the edges of a [`Graph`].
 struct Builder<'a> {
     observed: &'a Observed,
     nodes: Nodes,

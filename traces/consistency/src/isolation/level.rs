@@ -6,7 +6,6 @@ use history::History;
 
 /// The isolation that transactions have from each other, whatever their times are.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-#[non_exhaustive]
 pub enum Isolation {
     /// The writes to all keys agree on one order of the transactions.
     ReadUncommitted,
@@ -65,7 +64,6 @@ impl Isolation {
 
 /// The order of transactions that a level has to keep.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Timing {
     /// Transactions may take effect in any order.
     Any,

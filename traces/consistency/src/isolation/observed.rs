@@ -35,6 +35,7 @@ pub(super) struct Observed {
     pub lacks_times: bool,
 }
 
+/// A transaction without its steps: who ran it, when, and whether it must have committed.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Transaction {
     /// Index in the history.
@@ -60,6 +61,7 @@ impl Transaction {
     }
 }
 
+/// The reads and writes of one key, as ranges of those of all keys.
 #[derive(Clone, Debug)]
 pub(super) struct KeyAccesses {
     pub key: Key,

@@ -5,13 +5,12 @@ use std::time::{Duration, Instant};
 use super::level::Level;
 use linearize::Limits;
 
-/// Time that the other levels get by default, even after a quick verdict.
+/// Time that the other levels get by default, even after a quick verdict. A user hardly notices this delay.
 const USUAL_TIME_FOR_OTHERS: Duration = Duration::from_millis(500);
 
 /// A fact about the order of a register's values that the user knows of the system. Without assumptions, every order
 /// is considered. An assumption can only turn a level from kept to broken.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Assumption {
     /// A value that a transaction writes is later than the one that it has read from the same key.
     WritesFollowReads,
@@ -51,7 +50,6 @@ impl Assumption {
 
 /// Options for [`judge`](super::judge()).
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Options {
     /// The level that is decided first, and that may use all the time of `limits`.
     pub level: Level,

@@ -12,6 +12,7 @@ pub(super) enum Moment {
     Commit(u32),
 }
 
+/// The committed value of each key.
 struct Store<'a> {
     history: &'a History,
     registers: Vec<Value>,

@@ -11,7 +11,6 @@ use linearize::Reason;
 
 /// Whether a history keeps a level.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Verdict {
     /// Some order of the versions has no anomaly that the level forbids.
     Kept,
@@ -97,7 +96,6 @@ impl Verdict {
 
 /// The reason why a level has no verdict.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Undecided {
     /// A limit was reached.
     Limit(Reason),
@@ -121,7 +119,6 @@ pub enum Undecided {
 
 /// The verdicts on a history of transactions.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct IsolationReport {
     /// The verdict for each level, in the order of [`Level::all`].
     pub verdicts: Vec<(Level, Verdict)>,

@@ -35,13 +35,15 @@ const SMALL: usize = 25_000;
 /// Further steps for the level that was asked for, if there is no limit on time. They take about a minute.
 pub(super) const STEPS_WITHOUT_TIME_LIMIT: u64 = 3_000_000_000;
 
-/// Steps for making one example minimal, and for looking for the shortest cycle of one level.
+/// Steps for making one example minimal, and for looking for the shortest cycle of one level. They take about a tenth
+/// of a second, and a report may need dozens of examples.
 const STEPS_FOR_AN_EXAMPLE: u64 = 5_000_000;
 
 /// Steps after which no further anomalies are sought in levels that are known to be broken.
 const STEPS_FOR_NAMES: u64 = 3_000_000;
 
-/// Number of cycles of each level that are named, in order to find different anomalies.
+/// Number of cycles of each level that are named, in order to find different anomalies. There are few kinds, so later
+/// cycles mostly repeat them.
 const MOST_NAMED: usize = 40;
 
 /// Number of reads and writes from which stronger levels would delay the verdict on a weak one noticeably.

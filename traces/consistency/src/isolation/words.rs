@@ -12,6 +12,7 @@ pub fn describe(history: &History, transaction: &Operation) -> String {
 
 /// Like [`describe`], but a long transaction keeps only its steps on `keys`.
 pub(super) fn describe_briefly(history: &History, transaction: &Operation, keys: &[Key]) -> String {
+    /// A longer description would not fit in one line of a terminal.
     const MOST_BYTES: usize = 80;
     let whole = describe(history, transaction);
     if whole.len() <= MOST_BYTES {

@@ -14,7 +14,6 @@ use linearize::{Level, Limits};
 
 /// The states of the object of one key, along an order of its operations.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct KeyStates {
     /// Descriptions of the states. The first one is the initial state.
     pub states: Vec<String>,
@@ -27,7 +26,6 @@ pub struct KeyStates {
 
 /// An operation with the states around it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct StateChange {
     /// Index of the operation in the history.
     pub operation: u32,
@@ -132,10 +130,10 @@ pub struct StateWords<'a> {
     values: FxHashMap<u32, Value>,
 }
 
-/// Number of elements that are shown at each end of a long list.
+/// Number of elements that are shown at each end of a long list, where queues and stacks change.
 const ELEMENTS_AT_ENDS: usize = 5;
 
-/// Number of characters that are shown at each end of a long value.
+/// Number of characters that are shown at each end of a long value, so that it fits in one line.
 const CHARACTERS_AT_ENDS: usize = 40;
 
 impl<'a> StateWords<'a> {

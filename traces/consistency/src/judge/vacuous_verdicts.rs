@@ -41,7 +41,6 @@ impl Evidence {
 
 /// The reason for [`Answer::Weakened`](super::Answer::Weakened).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Unproved<'a> {
     /// Name of the reason, for programs.
     pub name: &'static str,

@@ -14,6 +14,7 @@ const STARTUP: Time = 120 * SECOND;
 /// Number of timeouts after which a joint election has waited in vain.
 const TIMEOUTS_IN_VAIN: u32 = 2;
 
+/// One attempt of a server to be elected, or several equal ones after they were merged.
 #[derive(Clone)]
 pub(super) struct Campaign<'a> {
     pub candidate: Id,

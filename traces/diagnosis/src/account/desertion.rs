@@ -7,6 +7,7 @@ use conformance::observed::{Kind, Observation, SECOND, Time};
 /// A server that misses the leader this shortly before the next one wins has missed it for good.
 const LAST_ELECTION: Time = 5 * SECOND;
 
+/// The line from which on followers miss a leader.
 #[derive(Clone, Copy)]
 pub(super) struct Desertion<'a> {
     pub line: &'a Observation,

@@ -43,6 +43,7 @@ pub(super) struct Tenure<'a> {
     pub end: Option<End<'a>>,
 }
 
+/// When and how a reign ended.
 #[derive(Clone, Copy)]
 pub(super) struct End<'a> {
     pub at: Point,
@@ -79,13 +80,14 @@ pub(super) fn find<'a>(
     pace: &Pace<'_>,
 ) -> Vec<Tenure<'a>> {
     let tenure = |(index, reign): (usize, &Reign<'a>)| {
-        let inquest = Inquest::new(timeline, reign, reigns.get(index + 1));
-        Tenure { reign: *reign, end: inquest.end() }
+        let search = EndSearch::new(timeline, reign, reigns.get(index + 1));
+        Tenure { reign: *reign, end: search.end() }
     };
     pace.over(reigns).enumerate().map(tenure).collect()
 }
 
-struct Inquest<'t, 'a> {
+/// The search for the end of one reign.
+struct EndSearch<'t, 'a> {
     timeline: &'t Timeline<'a>,
     reign: &'t Reign<'a>,
     next: Option<&'t Reign<'a>>,
@@ -97,7 +99,7 @@ struct Inquest<'t, 'a> {
     last_word: &'a Observation,
 }
 
-impl<'t, 'a> Inquest<'t, 'a> {
+impl<'t, 'a> EndSearch<'t, 'a> {
     fn new(timeline: &'t Timeline<'a>, reign: &'t Reign<'a>, next: Option<&'t Reign<'a>>) -> Self {
         let until = next.map_or(timeline.last().time + DETECTION, |next| next.begin.latest());
         let falls_silent = reign.after.is_none_or(Observation::is_start);
@@ -106,7 +108,7 @@ impl<'t, 'a> Inquest<'t, 'a> {
             last_word.filter(|line| matches!(line.kind, Kind::LosesQuorum | Kind::CannotStore));
         let resignation =
             reign.after.filter(|_| !falls_silent).or(steps_down).filter(|line| line.time <= until);
-        Inquest {
+        EndSearch {
             timeline,
             reign,
             next,

@@ -15,7 +15,9 @@ use conformance::observed::{Id, Kind, Observation, Problem, SECOND, Time, Troubl
 /// Warnings bear on an election if they come this shortly before it.
 const JUST_BEFORE: Time = 15 * SECOND;
 
+/// Greatest number of troubles that one election or reign cites, so that its entry stays a few lines long.
 const MOST_QUOTES: usize = 3;
+/// Greatest number of lost connections that an election cites. Every outage causes many.
 const MOST_LOST_PEERS: usize = 2;
 
 /// A flood is searched only this far.
@@ -31,6 +33,7 @@ pub(super) struct Cited<'a> {
     pub is_certain: bool,
 }
 
+/// The period around an event in which troubles may explain it.
 struct Search {
     from: Time,
     event: Time,

@@ -5,6 +5,7 @@ use std::fmt;
 use super::endings::Point;
 use conformance::observed::{SECOND, Time};
 
+/// The time between two lines, with the bounds that their clocks allow.
 #[derive(Clone, Copy)]
 pub(super) struct Length {
     /// The difference between the times that the account shows.

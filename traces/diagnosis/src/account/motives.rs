@@ -12,6 +12,7 @@ const MESSAGE_DELAY: Time = SECOND / 10;
 /// The followers of a leader that hands over begin their joint election within this time.
 const HANDOVER: Time = SECOND / 2;
 
+/// The cause of a campaign, with the line that shows it.
 #[derive(Clone, Copy)]
 pub(super) struct Motive<'a> {
     pub cause: Cause,

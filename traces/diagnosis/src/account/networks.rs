@@ -8,7 +8,7 @@ use super::peers::Peers;
 use super::timeline::{AT_ONCE, Timeline};
 use conformance::observed::{Answer, Id, Kind, Observation, SECOND, Time};
 
-/// Number of elections that make a pattern.
+/// Number of elections that make a pattern. Two can happen by chance, as after a split vote.
 const REPEATS: usize = 3;
 
 /// The elections of a pattern follow each other within this time.
@@ -20,6 +20,7 @@ const CLOCK_ERROR: Time = SECOND / 10;
 /// A flood is searched only this far for the answers to a candidate.
 const MOST_LINES: usize = 200;
 
+/// Repeated elections in which some servers reach only one hub.
 pub(super) struct Star<'a> {
     pub network: &'static str,
     pub hub: Id,

@@ -12,6 +12,7 @@ use conformance::observed::{Id, Kind, Observation, SECOND, Term, Time};
 /// Reigns that begin this close together are ordered by their terms, because clocks differ.
 const CLOCK_ERROR: Time = 2 * SECOND;
 
+/// The time of one server as the leader of one term, without its end.
 #[derive(Clone, Copy)]
 pub(super) struct Reign<'a> {
     pub leader: Id,
@@ -73,6 +74,7 @@ impl<'a> Reign<'a> {
     }
 }
 
+/// Collects the reigns while it goes through the lines by time.
 struct Finder<'t, 'a> {
     timeline: &'t Timeline<'a>,
     reigns: Vec<Reign<'a>>,

@@ -18,12 +18,15 @@ use super::{
 use conformance::observed::{Cluster, Id, Kind, Observation, SECOND, Time, time_as_text};
 use conformance::{Listed, Location};
 
-/// Greatest numbers of rows in an account. The latest ones stay.
+/// Greatest number of elections in an account, which keeps its JSON and its page small. The latest ones stay.
 const MOST_ELECTIONS: usize = 1000;
+/// An election leads to two periods: one without a leader, and one with a leader.
 const MOST_PERIODS: usize = 2 * MOST_ELECTIONS;
+/// In an election, a server may become candidate, leader and follower again.
 const MOST_ROLES: usize = 3 * MOST_ELECTIONS;
 
-struct Teller<'a> {
+/// Turns reigns and campaigns into the entries of an account.
+struct Builder<'a> {
     timeline: &'a Timeline<'a>,
     tenures: &'a [Tenure<'a>],
     words: Words<'a>,
@@ -47,15 +50,15 @@ pub(crate) fn tell(
         return None;
     }
     let words = Words::new(&cluster, cluster.setting.unit.unwrap_or(protocol.term()), has_times);
-    let teller = Teller { timeline, tenures, words, files };
+    let builder = Builder { timeline, tenures, words, files };
     let pattern = |star: networks::Star<'_>| Pattern {
         network: star.network,
-        from: teller.moment(star.begin),
-        sentence: teller.words.star(&star),
+        from: builder.moment(star.begin),
+        sentence: builder.words.star(&star),
         remedy: protocol.remedy(star.network),
     };
     let patterns = networks::find(timeline, &campaigns, pace).into_iter().map(pattern).collect();
-    let account = teller.account(campaigns, patterns, pace);
+    let account = builder.account(campaigns, patterns, pace);
     pace.check().ok().map(|()| account)
 }
 
@@ -63,7 +66,7 @@ fn latest<T>(rows: &[T], most: usize) -> &[T] {
     &rows[rows.len().saturating_sub(most)..]
 }
 
-impl<'a> Teller<'a> {
+impl<'a> Builder<'a> {
     fn account(
         &self,
         campaigns: Vec<Campaign<'a>>,

@@ -18,6 +18,7 @@ pub(super) const AT_ONCE: Time = SECOND;
 /// Logs that name fewer servers may only not have named the others yet.
 const SMALLEST_CLUSTER: usize = 3;
 
+/// The lines of all servers in one order.
 pub(super) struct Timeline<'a> {
     pub cluster: &'a Cluster,
     pub lines: Vec<&'a Observation>,

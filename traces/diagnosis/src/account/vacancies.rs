@@ -16,12 +16,14 @@ use conformance::observed::{Answer, Id, Kind, Observation, SECOND, Time};
 /// Servers without a leader keep trying, ZooKeeper once a minute. In a longer silence, lines may be missing.
 const LONGEST_SILENCE: Time = 70 * SECOND;
 
+/// A period in which the office of the leader has one state.
 pub(super) struct Span<'a> {
     pub office: Office<'a>,
     pub from: Point,
     pub until: Option<Point>,
 }
 
+/// What the lines show about the office of the leader.
 #[derive(Clone, Copy)]
 pub(super) enum Office<'a> {
     Held(&'a Tenure<'a>),
@@ -48,6 +50,7 @@ enum Stance {
     Anybody,
 }
 
+/// Collects the spans while it goes through the lines by time.
 struct Sweep<'a> {
     timeline: &'a Timeline<'a>,
     /// The lines that `stances` does not reflect yet.

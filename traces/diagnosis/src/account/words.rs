@@ -10,6 +10,7 @@ use super::vacancies::Office;
 use super::{Cause, ElectionOutcome};
 use conformance::observed::{Answer, Cluster, Id, Kind, Labels, Observation, Problem, Term};
 
+/// Makes the sentences about one cluster.
 pub(super) struct Words<'a> {
     labels: Labels<'a>,
     /// The protocol's word for a term.

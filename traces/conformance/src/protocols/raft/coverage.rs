@@ -199,7 +199,7 @@ survey
                 .has_prevotes
                 .then(|| "pre-votes change no variable, and were not judged".to_owned()),
         ];
-        let doubt = "the voters change, and only entries can show that the old voters have agreed; \
+        let why = "the voters change, and only entries can show that the old voters have agreed; \
                      give logs with entries, such as write-ahead logs";
         Usage {
             actions: ACTIONS
@@ -216,7 +216,8 @@ survey
                 }
                 _ => notes.into_iter().flatten().collect(),
             },
-            doubt: (self.believes_voters && survey.shows > Shows::Votes).then(|| doubt.to_owned()),
+            why_inconclusive: (self.believes_voters && survey.shows > Shows::Votes)
+                .then(|| why.to_owned()),
         }
     }
 }

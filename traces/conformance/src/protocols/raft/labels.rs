@@ -8,7 +8,7 @@ use crate::cluster::log_tree::Index;
 use crate::cluster::servers::{Names, Server};
 use crate::validation::protocol::Passage;
 
-/// Number of entries at the end of the logs that a picture shows.
+/// Number of entries at the end of the logs that a picture shows, so that it fits beside the lines.
 const SHOWN_ENTRIES: Index = 10;
 
 pub(super) fn role(role: Role) -> &'static str {

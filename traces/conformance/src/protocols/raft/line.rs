@@ -14,6 +14,7 @@ pub(crate) struct Line {
     pub(super) entries: Vec<Entry>,
 }
 
+/// What a server does at a line.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(super) enum Event {
     /// The line only reports variables.

@@ -17,7 +17,7 @@ use crate::validation::protocol::{Mismatch, NearStep};
 use crate::validation::search::{Outbox, Steps};
 use base::fields::{Difference, differences};
 
-/// Greatest number of near steps in a report.
+/// Greatest number of near steps in a report. Each takes a sentence, and later ones are less near.
 const NEAREST: usize = 3;
 
 pub(super) fn describe(run: &mut Run<'_>, me: Server, place: Place, line: &Line) -> Mismatch {

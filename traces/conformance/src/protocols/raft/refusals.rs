@@ -17,6 +17,7 @@ pub(super) struct Position {
     pub(super) commit: Index,
 }
 
+/// The positions at which each follower has refused entries.
 #[derive(Default)]
 pub(super) struct Refusals {
     acknowledged: Promises,

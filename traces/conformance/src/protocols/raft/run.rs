@@ -19,9 +19,11 @@ use crate::lines::spool::Place;
 use crate::validation::protocol::{Setup, Stage};
 use crate::validation::search::{self, Flaws};
 
-/// Number of received messages that are kept for flawed steps.
+/// Number of received messages that are kept for flawed steps. The search tries each of them, so it keeps only the
+/// latest few.
 const RECENT: usize = 4;
 
+/// A state that a server may be in, with the steps and messages since its last line.
 pub(super) type Path = search::Path<State, Step, (Server, Message)>;
 
 /// The reason why a line is not explained.

@@ -14,7 +14,7 @@ use crate::validation::protocol::{Mismatch, NearStep, Passage};
 use crate::validation::search::Steps;
 use base::fields::differences;
 
-/// Number of transactions at the end of each history that a picture shows.
+/// Number of transactions at the end of each history that a picture shows, so that it fits beside the lines.
 const SHOWN_TRANSACTIONS: u64 = 8;
 
 fn message(message: Message) -> (&'static str, String) {

@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::cluster::servers::{Server, Servers};
 
+/// The number of a leader's period, which Raft calls a term.
 pub(super) type Epoch = u64;
 
 /// The identifier of a transaction. The counter 0 stands for the history with which the epoch began.
@@ -37,6 +38,7 @@ pub(crate) struct Line {
     pub(super) digests: Vec<(Zxid, u32)>,
 }
 
+/// What a server does at a line.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(super) enum Event {
     /// The line only reports variables.

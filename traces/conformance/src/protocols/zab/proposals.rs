@@ -9,7 +9,7 @@ use super::state::{Led, Network, Role, State, last_zxid};
 use crate::cluster::servers::{Server, Servers};
 use crate::validation::search::{Outbox, PathOf, Steps};
 
-/// Greatest number of leaders that are proposed for one step.
+/// Greatest number of leaders that are proposed for one step. They come by epoch, and each widens the search.
 const LEADERS: usize = 3;
 
 /// The steps of one server, for the search.

@@ -28,6 +28,7 @@ const ACTIONS: [&str; 9] = [
     "restart",
 ];
 
+/// A state that a server may be in, with the steps since its last line. Its messages follow from its states.
 pub(super) type Path = search::Path<State, Step, ()>;
 
 /// The reason why a line is not explained.
@@ -354,7 +355,7 @@ impl<'a> Run<'a> {
             shown: bugs.filter_map(|name| Some((name, first(name)?.1))).collect(),
             occasions: 0,
             notes: believed.into_iter().collect(),
-            doubt: (missing != Servers::NONE).then(|| {
+            why_inconclusive: (missing != Servers::NONE).then(|| {
                 format!(
                     "there is no log of {}, whose steps had to be guessed",
                     self.names.list(missing)

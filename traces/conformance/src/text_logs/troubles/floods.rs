@@ -8,7 +8,9 @@ use rustc_hash::{FxBuildHasher, FxHashMap, FxHasher};
 /// Lines of one kind may be of several hosts, whose names differ only in a digit.
 const READ_AT_ONCE: u32 = 16;
 
+/// Number of kinds after which the lines that were put aside are read. It bounds their memory.
 const MOST_KINDS: usize = 1000;
+/// Size of the cache from shapes to kinds. One kind has many shapes, because its numbers differ in length.
 const MOST_SHAPES: usize = 10 * MOST_KINDS;
 
 /// The marked lines since the last change of roles, by their words without numbers and IDs.
@@ -20,6 +22,7 @@ pub(crate) struct Floods {
     shape: Vec<u8>,
 }
 
+/// The number of lines of one kind, and the last of them.
 #[derive(Default)]
 pub(crate) struct Flood {
     count: u32,

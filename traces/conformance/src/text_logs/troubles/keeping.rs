@@ -2,9 +2,10 @@
 
 use crate::lines::trouble::{Trouble, Weight};
 
-/// Greatest number of troubles between two changes of roles.
+/// Greatest number of troubles between two changes of roles. A report quotes only a few of them.
 const MOST: usize = 48;
 
+/// The troubles of one log that were kept so far.
 #[derive(Default)]
 pub(crate) struct Kept {
     troubles: Vec<Trouble>,

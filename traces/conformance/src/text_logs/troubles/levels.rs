@@ -3,6 +3,7 @@
 use crate::input::timestamps;
 use crate::text_logs::sentence::field;
 
+/// The severity of a line, in the same terms for all loggers.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Level {
     /// Output for debugging, the frame of a stack, or prose around an excerpt.

@@ -16,6 +16,7 @@ const KEPT: usize = 130;
 /// The fields that say most about a message in JSON.
 const DETAILS: [&str; 6] = ["error", "err", "alarm", "signal", "took", "follower-peer-id"];
 
+/// Number of words by which messages are compared. The kind of a message shows at its beginning, and details follow.
 const WORDS_IN_FINGERPRINT: usize = 16;
 
 pub(super) fn message(line: &str) -> String {

@@ -13,6 +13,7 @@ use crate::lines::observed_cluster::Cluster;
 use crate::lines::quote::Quote;
 use crate::lines::trouble::{Owner, Trouble, Troubles, Weight};
 
+/// Greatest number of errors in a report. They have no part in the verdict, and must not bury it.
 const MOST_ERRORS: usize = 4;
 
 /// The first line of each kind, with its server if that is known.

@@ -45,8 +45,10 @@ pub(super) enum Evidence {
     Overwritten(usize),
 }
 
+/// How a path reaches a node: the node before it, and the index of the fact between them. `None` if no path does.
 type LastStep = Option<(u32, Option<usize>)>;
 
+/// The dependencies that are known so far, as a graph.
 pub(super) struct Facts<'a> {
     pub observed: &'a Observed,
     pub level: Level,

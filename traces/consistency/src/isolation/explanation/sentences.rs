@@ -15,22 +15,22 @@ pub(super) fn of_cycle(
     cycle: &[usize],
     places: &[u32],
 ) -> (Vec<String>, Vec<Key>) {
-    let mut teller =
-        Teller { words, facts, places, told: Vec::new(), sentences: Vec::new(), keys: Vec::new() };
+    let mut builder =
+        Builder { words, facts, places, told: Vec::new(), sentences: Vec::new(), keys: Vec::new() };
     for (index, transaction) in facts.observed.transactions.iter().enumerate() {
         if !transaction.has_returned()
             && !transaction.is_optional
             && places.contains(&transaction.place)
         {
-            let name = teller.name(index as u32);
-            teller.sentences.push(format!(
+            let name = builder.name(index as u32);
+            builder.sentences.push(format!(
                 "The outcome of {name} is unknown, but a read has seen its effect, so it committed."
             ));
         }
     }
-    cycle.iter().for_each(|&index| teller.tell_premises(&facts.all[index]));
+    cycle.iter().for_each(|&index| builder.tell_premises(&facts.all[index]));
     for fact in cycle.iter().map(|&index| &facts.all[index]) {
-        let (from, to) = (teller.name(fact.from), teller.name(fact.to));
+        let (from, to) = (builder.name(fact.from), builder.name(fact.to));
         let is_partial =
             facts.level.isolation == Isolation::Snapshot && fact.kind == DependencyKind::ReadWrite;
         let order = if is_partial {
@@ -38,11 +38,11 @@ pub(super) fn of_cycle(
         } else {
             format!("{from} must come before {to}")
         };
-        teller.sentences.push(format!("{}, so {order}.", teller.clause(fact)));
+        builder.sentences.push(format!("{}, so {order}.", builder.clause(fact)));
     }
-    let first = cycle.first().map(|&index| teller.name(facts.all[index].from)).unwrap_or_default();
-    teller.sentences.push(format!("Then {first} would come before itself, which is impossible."));
-    (teller.sentences, teller.keys)
+    let first = cycle.first().map(|&index| builder.name(facts.all[index].from)).unwrap_or_default();
+    builder.sentences.push(format!("Then {first} would come before itself, which is impossible."));
+    (builder.sentences, builder.keys)
 }
 
 /// Returns the argument for transactions whose cycle depends on the order of their writes.
@@ -72,7 +72,8 @@ pub(super) fn without_cycle(
     (vec![sentence], observed.keys.iter().filter(is_shared).map(|key| key.key).collect())
 }
 
-struct Teller<'a> {
+/// Collects the sentences of one argument.
+struct Builder<'a> {
     words: Words<'a>,
     facts: &'a Facts<'a>,
     places: &'a [u32],
@@ -82,7 +83,7 @@ struct Teller<'a> {
     keys: Vec<Key>,
 }
 
-impl Teller<'_> {
+impl Builder<'_> {
     fn place(&self, transaction: u32) -> u32 {
         self.facts.observed.transactions[transaction as usize].place
     }

@@ -12,7 +12,8 @@ use crate::isolation::observed::{
 use linearize::Reason;
 use linearize::common::budget::Budget;
 
-/// Numbers of rounds with only the certain dependencies, and in all.
+/// Numbers of rounds with only the certain dependencies, and in all. Each round visits the whole graph, and the search
+/// only needs a rough order.
 const ROUNDS: [usize; 2] = [8, 30];
 
 /// Number of layers by which a node stays away from its neighbours, if it has them on one side only.
@@ -47,6 +48,7 @@ struct Version<'a> {
     middle: f64,
 }
 
+/// The estimated time of each node.
 struct Estimate {
     nodes: Nodes,
     times: Vec<f64>,

@@ -15,6 +15,7 @@ use crate::isolation::observed::{
 };
 use linearize::common::budget::{Budget, Reason};
 
+/// A read or a write, in the linked list of its key.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Event {
     /// The node, or [`NONE`] for the write of the initial value with which each lane begins.
@@ -29,6 +30,7 @@ pub(super) struct Event {
     pub is_of_overlaps: bool,
 }
 
+/// The reads and writes of each key, in the current order of their nodes.
 pub(super) struct Lanes {
     pub events: Vec<Event>,
     /// The events of each node, the reads first.

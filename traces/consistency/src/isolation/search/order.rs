@@ -45,6 +45,7 @@ struct Visit {
     owner: u32,
 }
 
+/// The nodes as a linked list, with labels that tell at once which of two comes first.
 pub(super) struct Order<'a> {
     /// The edges of the graph, backwards and forwards.
     fixed: [&'a Adjacency; 2],

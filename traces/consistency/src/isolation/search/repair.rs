@@ -22,7 +22,7 @@ use crate::isolation::observed::{Access, INITIAL, NONE, Observed, Transaction, w
 use linearize::Reason;
 use linearize::common::budget::Budget;
 
-/// Number of steps between two checks of the limits.
+/// Number of steps between two checks of the limits, so that reading the clock costs next to nothing.
 const STEPS_BETWEEN_CHECKS: u64 = 4096;
 
 /// Least number of conflicts without progress after which the search restarts: with unique values, and with repeated
@@ -157,6 +157,7 @@ struct Remedy {
     edges: [Option<[u32; 2]>; 2],
 }
 
+/// The current order, and the choices that have led to it.
 struct Search<'a> {
     observed: &'a Observed,
     level: Level,

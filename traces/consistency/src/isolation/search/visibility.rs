@@ -52,6 +52,7 @@ impl StaleRead {
     }
 }
 
+/// The current order, and the reasons for the edges that were added to it.
 struct Search<'a> {
     observed: &'a Observed,
     graph: &'a Graph,

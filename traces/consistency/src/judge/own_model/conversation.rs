@@ -12,7 +12,7 @@ use linearize::common::budget::Budget;
 /// Size from which no further request joins those that are sent together.
 const BATCH_BYTES: usize = 1 << 15;
 
-/// Time between two looks at the memory of the model.
+/// Time between two looks at the memory of the model. A look reads a file, and takes longer than most answers.
 const MEASURE_EVERY: Duration = Duration::from_millis(10);
 
 /// The fields of all answers.
@@ -59,6 +59,7 @@ pub(super) enum Unanswered {
     Broken(Option<usize>, String),
 }
 
+/// The process of a model, and the requests that it has not answered yet.
 pub(super) struct Conversation {
     process: LineProcess,
     answer_time: Duration,

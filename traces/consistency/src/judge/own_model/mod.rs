@@ -27,7 +27,8 @@ use linearize::{Contradiction, Core, Entry, Level, Limits};
 pub use introduction::Unfit;
 pub use model::{Model, ModelFailure};
 
-/// Time that a model has to describe the states of one key.
+/// Time that a model has to describe the states of one key. They only illustrate a verdict that the user is waiting
+/// for.
 const DESCRIBING_TIME: Duration = Duration::from_secs(2);
 
 /// A model as the judge of one history and its parts.

@@ -20,7 +20,6 @@ pub struct Model {
 
 /// A mistake of a model, after which no verdict counts.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct ModelFailure {
     /// What has happened, and at which operation.
     pub message: String,

@@ -196,6 +196,7 @@ impl States for &Object<'_> {
     fn truncate(&mut self, _count: usize) {}
 }
 
+/// A model in one state, on which operations are tried.
 struct Running<'a> {
     object: &'a Object<'a>,
     state: u32,

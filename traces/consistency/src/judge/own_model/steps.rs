@@ -11,6 +11,7 @@ use linearize::common::untyped_object::Question;
 /// A question, and the next state if the step is possible.
 pub(super) type Step = (Question, Option<u32>);
 
+/// The states that a model has named, and the steps between them.
 #[derive(Default)]
 pub(super) struct Steps {
     names: Names,

@@ -10,7 +10,9 @@ use crate::lines::spool::Place;
 
 /// The variables that must survive a restart, in the order of [`values`].
 const DURABLE: [&str; 3] = ["voted_for", "current_term", "last_log_index"];
+/// Index of the vote in [`DURABLE`].
 const VOTE: usize = 0;
+/// Index of the term in [`DURABLE`].
 const TERM: usize = 1;
 
 /// How a second reading of the logs has to understand them.
@@ -74,6 +76,7 @@ pub(super) struct Evidence {
     answers: [[bool; 3]; 4],
 }
 
+/// How the lines show one of the variables in [`DURABLE`].
 #[derive(Default)]
 struct Variable {
     /// Whether a line shows the variable although it is empty, or lacks it although it cannot be.

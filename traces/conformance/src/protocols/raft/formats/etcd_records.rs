@@ -7,7 +7,7 @@ use crate::error::Error;
 use crate::input::files::File;
 use crate::logs::GREATEST_NUMBER;
 
-/// Greatest length of a record in bytes.
+/// Greatest length of a record in bytes. It is far above etcd's limit on requests, so a greater length means damage.
 const LONGEST: u64 = 256 << 20;
 
 /// Size of a sector of a disk, which is written as a whole or not at all.

@@ -57,6 +57,7 @@ struct Store {
     is_lost: bool,
 }
 
+/// A key in etcd's store, with all that the conditions of a transaction can compare.
 #[derive(Default)]
 struct Stored {
     version: u64,

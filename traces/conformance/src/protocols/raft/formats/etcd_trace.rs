@@ -17,15 +17,17 @@ use crate::input::files::File;
 use crate::lines::spool::Place;
 use crate::logs::{Logs, Mistake};
 
-/// Greatest number of lines of a server that wait for its next `Ready`.
+/// Greatest number of lines of a server that wait for its next `Ready`. It bounds the memory if none comes.
 const MOST_HELD: usize = 1000;
 
+/// A line of the logger, which has the event in one of its fields.
 #[derive(Deserialize)]
 struct Logged<'a> {
     #[serde(borrow)]
     event: Spelled<'a, Raw<'a>>,
 }
 
+/// An event, with the names of the library's `TracingEvent`.
 #[derive(Deserialize)]
 struct Raw<'a> {
     name: &'a str,
@@ -43,6 +45,7 @@ struct Raw<'a> {
     prop: Option<Spelled<'a, Properties<'a>>>,
 }
 
+/// The hard state of the server at an event.
 #[derive(Deserialize)]
 struct RawState<'a> {
     term: Option<Number>,
@@ -54,12 +57,14 @@ struct RawState<'a> {
 /// A message with the number of its entries.
 type RawMessage<'a> = library_messages::RawMessage<'a, Number>;
 
+/// The details that only some kinds of events have.
 #[derive(Deserialize)]
 struct Properties<'a> {
     #[serde(borrow)]
     cc: Option<Spelled<'a, RawChange<'a>>>,
 }
 
+/// A change of the configuration, or the voters after it.
 #[derive(Deserialize)]
 struct RawChange<'a> {
     #[serde(borrow, default)]
@@ -68,6 +73,7 @@ struct RawChange<'a> {
     newconf: Option<Vec<Name<'a>>>,
 }
 
+/// The change of one member.
 #[derive(Deserialize)]
 struct SingleChange<'a> {
     #[serde(borrow)]

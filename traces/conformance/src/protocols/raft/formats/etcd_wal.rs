@@ -21,6 +21,7 @@ use crate::lines::evidence::Gaps;
 use crate::lines::spool::Place;
 use crate::logs::Logs;
 
+/// What each entry, by its term and index, does to the voters.
 type Changes = BTreeMap<(Term, Index), Change>;
 
 pub(super) fn read(files: &[&File], logs: &mut Logs<'_>) -> Result<(), Error> {
@@ -178,7 +179,8 @@ impl Reader<'_> {
     }
 }
 
-/// Greatest number of entries that wait for the hard state of their batch.
+/// Greatest number of entries that wait for the hard state of their batch. It bounds the memory, because a member
+/// writes no hard state while that stays the same.
 const LARGEST_BATCH: usize = 10_000;
 
 /// Entries of a new term that wait for the hard state that etcd writes after them.

@@ -7,6 +7,7 @@ use serde_json::value::RawValue;
 use crate::census::Census;
 use crate::event_lines::{Name, Number, even_null};
 
+/// The field `state` of a line: the variables of its server.
 #[derive(Default, Deserialize)]
 pub(super) struct RawState<'a> {
     pub current_term: Option<Number>,
@@ -60,6 +61,7 @@ pub(super) struct RawStored<'a> {
     pub entries: Vec<Spelled<'a, RawEntry<'a>>>,
 }
 
+/// An entry of the log, in a state or in a message.
 #[derive(Deserialize)]
 pub(super) struct RawEntry<'a> {
     pub index: Option<Number>,
@@ -70,6 +72,7 @@ pub(super) struct RawEntry<'a> {
     pub members: Option<Spelled<'a, RawMembers<'a>>>,
 }
 
+/// The content of an entry that changes the members: all voters, or those that it adds and removes.
 #[derive(Deserialize)]
 pub(super) struct RawMembers<'a> {
     #[serde(borrow)]

@@ -13,6 +13,7 @@ use crate::event_lines::{Name, Number, number};
 use crate::input::files::File;
 use crate::logs::{Logs, Mistake};
 
+/// A line of a trace: one event of one server.
 #[derive(Deserialize)]
 struct Raw<'a> {
     name: &'a str,
@@ -32,6 +33,7 @@ struct Raw<'a> {
     _seq: serde::de::IgnoredAny,
 }
 
+/// The variables of the server at an event.
 #[derive(Default, Deserialize)]
 struct RawState<'a> {
     term: Option<Number>,

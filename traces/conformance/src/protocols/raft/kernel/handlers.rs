@@ -18,9 +18,11 @@ use crate::validation::search::Outbox;
 /// Number of results at which the cache is emptied.
 const MOST_RESULTS: usize = 10_000;
 
-/// Commands that mark the origin of an entry in the model: the server's own log, the leader's log, or a client.
+/// In the model, the command of an entry marks its origin. This one stands for the server's own log.
 const OWN: u8 = 1;
+/// The command of an entry that comes with the message.
 const FROM_LEADER: u8 = 2;
+/// The command that a client sends in this step.
 const NEW: u8 = 3;
 
 /// An event for the handlers.

@@ -101,6 +101,7 @@ pub(super) struct Kernel {
     handlers: Handlers,
 }
 
+/// The messages of one step, each with its receiver.
 type Said = Outbox<(Server, Message)>;
 
 impl Kernel {

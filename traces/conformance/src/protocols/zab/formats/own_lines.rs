@@ -20,6 +20,7 @@ use crate::lines::evidence::Gaps;
 use crate::lines::spool::Place;
 use crate::logs::{Logs, Mistake};
 
+/// The field `state` of a line: the variables of its server.
 #[derive(Deserialize)]
 struct RawState<'a> {
     accepted_epoch: Option<Whole<u32>>,
@@ -36,6 +37,7 @@ struct RawState<'a> {
     voters: Vec<Name<'a>>,
 }
 
+/// The details of a role.
 #[derive(Default, Deserialize)]
 struct RawRole<'a> {
     #[serde(borrow)]
@@ -83,6 +85,7 @@ impl From<&RawZxid> for Zxid {
     }
 }
 
+/// A transaction of a history, in a state or in a message.
 #[derive(Deserialize)]
 struct RawTransaction<'a> {
     zxid: RawZxid,

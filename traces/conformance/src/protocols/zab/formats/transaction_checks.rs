@@ -20,6 +20,7 @@ pub(super) struct Link<'a> {
     pub is_adjacent: bool,
 }
 
+/// The results of comparing the transactions that were read so far.
 #[derive(Default)]
 pub(super) struct Checks<'a> {
     digests: Digests,

@@ -23,11 +23,13 @@ use crate::logs::Logs;
 /// Length of the header of a file in bytes.
 const FILE_HEADER: usize = 16;
 
-/// Greatest length of a transaction in bytes.
+/// Greatest length of a transaction in bytes. It is far above the usual `jute.maxbuffer`, so a greater length means
+/// damage.
 const LONGEST: u32 = 256 << 20;
 
 /// Length of the header of a transaction, which ends with its type.
 const HEADER: usize = 32;
+/// Types of transactions, from ZooKeeper's `OpCode`.
 const MULTI: u32 = 14;
 const RECONFIG: u32 = 16;
 const ERROR: u32 = u32::MAX;
