@@ -90,7 +90,7 @@ fn replay(context: &Context, args: &ReplayArgs, watch: &Arc<Watch>) -> Result<Ex
         ));
     }
     teller.wrote(files::save_counterexample(&args.save, Some((&*instance, &executed))));
-    Ok(teller.tell_report(&ReplayReport {
+    Ok(teller.tell(&ReplayReport {
         registry: context.registry,
         file: &args.file,
         instance: &*instance,
@@ -181,7 +181,7 @@ fn tell_rerun(
             .and_then(RealCode::advice_for_kit)
             .unwrap_or_else(|| in_browser(context, args, &suffix));
     }
-    Ok(teller.tell_report(&ReplayReport {
+    Ok(teller.tell(&ReplayReport {
         registry: context.registry,
         file: &args.file,
         instance,

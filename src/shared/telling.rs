@@ -32,7 +32,7 @@ pub(crate) trait Report {
 
 /// Whether a result file could not be written. That turns the verdict into an error, whatever the command has found.
 #[derive(Clone, Copy, Default)]
-pub(crate) struct Overruled(bool);
+pub(crate) struct Overruled(pub(crate) bool);
 
 impl Overruled {
     /// Returns the name of the verdict to report: `error`, or else `own`.
@@ -73,36 +73,9 @@ impl<'a> Teller<'a> {
     }
 
     /// Prints a report, writes its page and its JUnit file, and returns the exit code.
-    pub(crate) fn tell_report(self, report: &impl Report) -> Exit {
-        self.tell_parts(report.outcome(), |overruled| report.json(overruled), || report.page())
-    }
-
-    /// Does the same for a command that has no [`Report`].
-    pub(crate) fn tell(
-        self,
-        outcome: Outcome,
-        json: &impl Serialize,
-        page: impl FnOnce() -> Result<Page, Failure>,
-    ) -> Exit {
-        #[derive(Serialize)]
-        #[serde(untagged)]
-        enum Json<T> {
-            Own(T),
-            Overruled(serde_json::Value),
-        }
-        let json = |overruled| match overruled {
-            Overruled(false) => Json::Own(json),
-            Overruled(true) => Json::Overruled(with_error_as_verdict(json)),
-        };
-        self.tell_parts(outcome, json, page)
-    }
-
-    fn tell_parts<J: Serialize>(
-        mut self,
-        mut outcome: Outcome,
-        json: impl FnOnce(Overruled) -> J,
-        page: impl FnOnce() -> Result<Page, Failure>,
-    ) -> Exit {
+    pub(crate) fn tell(mut self, report: &impl Report) -> Exit {
+        let mut outcome = report.outcome();
+        let page = || report.page();
         if !self.format.is_json() {
             // People need not wait for the files, because they see an error below the verdict.
             self.wrote(Some(match self.breaks_lines {
@@ -113,7 +86,9 @@ impl<'a> Teller<'a> {
         }
         let before = outcome.exit();
         let mut reports = self.write_reports(&mut outcome, page);
-        if let Err(failure) = print_json(&json(Overruled(outcome.exit() != before)), &outcome) {
+        if let Err(failure) =
+            print_json(&report.json(Overruled(outcome.exit() != before)), &outcome)
+        {
             fail(&mut outcome, &failure);
             reports.write(&mut outcome);
         }
@@ -184,17 +159,6 @@ fn fail(outcome: &mut Outcome, failure: &Failure) {
 fn fail_page(outcome: &mut Outcome, path: &Path, failure: &Failure) {
     files::note_old(path, ResultFile::Page);
     fail(outcome, failure);
-}
-
-/// Corrects the fields in which a report repeats the verdict of its command.
-fn with_error_as_verdict(report: &impl Serialize) -> serde_json::Value {
-    let mut report = serde_json::json!(report);
-    for field in ["/verdict", "/validation/verdict"] {
-        if let Some(verdict) = report.pointer_mut(field) {
-            *verdict = Exit::Failed.name().into();
-        }
-    }
-    report
 }
 
 /// Tells that a command has ended without a verdict. The options come from the raw arguments, which may be the cause.

@@ -190,7 +190,7 @@ impl Builder {
         let mut traffic = Traffic::new(actors.clone());
         let mut initial = state(&view, walk.table(), traffic.begin(&view.network));
         let mut votes = Votes::default();
-        votes.remember(&mut initial);
+        votes.remember(&view, &mut initial);
         let properties = instance.properties();
         let mut builder = Builder {
             path: Vec::new(),

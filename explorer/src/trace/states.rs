@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use json_patch::jsonptr::PointerBuf;
 use json_patch::{AddOperation, Patch, PatchOperation, RemoveOperation};
-use registry::{ActorView, PropertyInfo, StateView, Table};
+use registry::{ActorView, Picture, PropertyInfo, StateView, Table};
 use serde::Serialize;
 use serde_json::{Value, json};
 
@@ -67,27 +67,25 @@ pub(crate) fn state(view: &StateView, table: Option<Table>, network: Vec<Value>)
 /// An acceptor stores only its latest vote, but the evidence that a value was chosen may be in earlier
 /// votes.
 #[derive(Clone, Default)]
-pub(super) struct Votes(BTreeMap<(String, usize), Vec<Value>>);
+pub(super) struct Votes(BTreeMap<(String, usize), Vec<String>>);
 
 impl Votes {
-    /// Stores the votes that `state` contains. Then adds to `state` the earlier votes that an acceptor no
-    /// longer stores, as `overwritten`.
-    pub(super) fn remember(&mut self, state: &mut Value) {
-        let view = &mut state["view"];
-        if view["kind"] != "ballots" {
-            return;
-        }
-        for row in view["rows"].as_array_mut().into_iter().flatten() {
-            let ballot = row["ballot"].as_str().unwrap_or_default().to_owned();
-            for (column, cell) in row["cells"].as_array_mut().into_iter().flatten().enumerate() {
-                let accepted = cell["accepted"].clone();
-                let known = self.0.entry((ballot.clone(), column)).or_default();
-                if !accepted.is_null() && !known.contains(&accepted) {
+    /// Stores the votes that `view` contains. Then adds to `state`, which is its JSON, the earlier votes that an acceptor no
+    /// longer stores. The page reads them as `overwritten`.
+    pub(super) fn remember(&mut self, view: &StateView, state: &mut Value) {
+        let Some(Picture::Ballots { rows, .. }) = &view.view else { return };
+        for (index, row) in rows.iter().enumerate() {
+            for (column, cell) in row.cells.iter().enumerate() {
+                let known = self.0.entry((row.ballot.clone(), column)).or_default();
+                if let Some(accepted) = cell.accepted.as_ref().filter(|vote| !known.contains(vote))
+                {
                     known.push(accepted.clone());
                 }
-                let others: Vec<_> = known.iter().filter(|vote| **vote != accepted).collect();
+                let others = Vec::from_iter(
+                    known.iter().filter(|vote| Some(*vote) != cell.accepted.as_ref()),
+                );
                 if !others.is_empty() {
-                    cell["overwritten"] = json!(others);
+                    state["view"]["rows"][index]["cells"][column]["overwritten"] = json!(others);
                 }
             }
         }
@@ -106,7 +104,7 @@ pub(super) fn advance(
 ) -> (Patch, Vec<usize>) {
     let network = current["network"].take();
     let mut next = state(after, table, Vec::new());
-    votes.remember(&mut next);
+    votes.remember(after, &mut next);
     current["network"] = json!([]);
     let mut patch = json_patch::diff(current, &next);
     let mut network = match network {

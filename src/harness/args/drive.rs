@@ -7,6 +7,7 @@ use drive::Walks;
 
 use crate::shared::args::{AdapterArgs, InstanceArgs, MemoryArg, OutputArg, ReportArgs, TimeArg};
 
+/// The arguments of `drive`.
 #[derive(Debug, Args)]
 #[command(mut_arg("scope", |arg| arg.help(
     "The scope whose questions are asked [default: the scope of the bug, or `default`]"

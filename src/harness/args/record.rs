@@ -21,6 +21,7 @@ const HIDDEN: [&str; 7] =
 const TIME_LIMIT: &str =
     "Stop a search after this time, or else the check [default: a minute for each check]";
 
+/// The arguments of `record`.
 // The options of `record`. A doc comment would replace the description of the command in `--help`.
 #[derive(Clone, Debug, Args)]
 #[command(mut_args(|arg| if HIDDEN.contains(&arg.get_id().as_str()) { arg.hide(true) } else { arg }))]

@@ -86,7 +86,7 @@ pub(crate) fn replay(
         let page =
             html_report::difference(context.registry, Some(files::read_difference(&args.file)?))?;
         let file = args.file.display().to_string();
-        return Ok(teller.tell_report(&NotRunAgain { file, protocol: &saved.protocol, page }));
+        return Ok(teller.tell(&NotRunAgain { file, protocol: &saved.protocol, page }));
     }
     let models = Models::new(context, &saved.protocol, saved.request());
     let models = models.map_err(|failure| failure.in_file(&args.file))?;
@@ -242,5 +242,5 @@ fn publish(
     if report.suggested.is_some() && report.limit_reached.is_some() {
         output::note("the suggested rules are incomplete, because the run was stopped");
     }
-    teller.with_whole_lines().tell_report(&report)
+    teller.with_whole_lines().tell(&report)
 }

@@ -22,16 +22,15 @@ use linearize::Attention;
 use recorder::{Program, Progress, System};
 
 use self::node_symptoms::{Nodes, RunMode};
-use self::report::RecordReport;
+use self::report::{CheckedRecording, RecordReport};
 use crate::harness::args::{FindingArgs, RecordArgs, all_systems};
 use crate::harness::output::record::{CostReport, SCHEMA};
 use crate::shared::output;
 use crate::shared::runtime::command_context::Context;
 use crate::shared::runtime::error::{Exit, Failure, Kind};
 use crate::shared::runtime::interrupt;
-
 use crate::traces::args::JudgingArgs;
-use crate::traces::validate;
+use crate::traces::validate::{self, Validated};
 
 /// Time limit for checking the recording, unless the user sets one.
 const JUDGING_TIME_LIMIT: Duration = Duration::from_secs(60);
@@ -158,8 +157,9 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
     let mut symptoms = nodes.symptoms(&args.findings.alarm);
     symptoms.retain(|symptom| !symptom.is_among(&args.findings.skip));
     symptoms::add_to(&mut outcome, &symptoms, nodes.not_checked());
-    let json = report.json(Some(of_history), Some(&symptoms));
-    Ok(teller.tell(outcome, &json, || Ok(validate::page(&judging, &validation, true))))
+    let page = || Ok(validate::page(&judging, &validation, true));
+    let validated = Validated { outcome, report: of_history, page: &page };
+    Ok(teller.tell(&CheckedRecording { recording: &report, validated, symptoms: &symptoms }))
 }
 
 /// Fails if no operation was executed, because such a recording says nothing about the system.

@@ -142,7 +142,7 @@ pub(crate) fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure>
         comparison: replayed,
         runs,
     };
-    Ok(teller.tell_report(&report))
+    Ok(teller.tell(&report))
 }
 
 /// Returns the options of the command that has made a recording, which say what counts as a violation.

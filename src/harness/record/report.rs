@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
+use explorer::Page;
 use recorder::seeded::SeededRun;
 use recorder::{FinalReads, Plan, Progress, ReadMode, Recorded, Sessions, System};
 use serde::Serialize;
@@ -12,7 +13,11 @@ use crate::harness::output::record::{NOT_EXPLORED, SCHEMA, UNREAD, rate};
 use crate::shared::output::formatting::{
     BOLD, counted, paragraph, seconds, shell_word, thousands, width,
 };
+use crate::shared::output::outcome::Outcome;
+use crate::shared::runtime::error::Failure;
+use crate::shared::telling::{Overruled, Report};
 use crate::traces::output::mostly_refused;
+use crate::traces::validate::Validated;
 
 /// What was recorded, and what the clients have seen.
 #[derive(Serialize)]
@@ -223,5 +228,26 @@ fn final_reads(reads: Option<&FinalReads>, nodes: usize) -> String {
         some => {
             format!("{keys} at {some} of {}; {}", counted(nodes as u64, "node"), reasons.join("; "))
         }
+    }
+}
+
+/// A recording together with the verdicts on its history and on its nodes.
+pub(super) struct CheckedRecording<'a> {
+    pub(super) recording: &'a RecordReport,
+    pub(super) validated: Validated<'a>,
+    pub(super) symptoms: &'a [Symptom],
+}
+
+impl Report for CheckedRecording<'_> {
+    fn outcome(&self) -> Outcome {
+        self.validated.outcome()
+    }
+
+    fn json(&self, overruled: Overruled) -> impl Serialize {
+        self.recording.json(Some(self.validated.json(overruled)), Some(self.symptoms))
+    }
+
+    fn page(&self) -> Result<Page, Failure> {
+        self.validated.page()
     }
 }

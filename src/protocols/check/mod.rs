@@ -180,7 +180,7 @@ fn publish(
         teller.wrote(real.export(violation));
         run.kit_advice = real.keep_for_kit(violation, &run, &mut teller);
     }
-    teller.tell_report(&run)
+    teller.tell(&run)
 }
 
 impl Report for ScopeReport<'_> {

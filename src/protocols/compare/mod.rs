@@ -50,7 +50,7 @@ pub(crate) fn run(context: &Context, args: &CompareArgs) -> Result<Exit, Failure
             break;
         }
     }
-    Ok(teller.tell_report(&CompareReport { program: context.program(), args, protocol, compared }))
+    Ok(teller.tell(&CompareReport { program: context.program(), args, protocol, compared }))
 }
 
 impl Report for CompareReport<'_> {

@@ -55,7 +55,7 @@ pub(crate) fn run(context: &Context, args: &MeasureArgs) -> Result<Exit, Failure
     let measured =
         progress::during("measuring", || measure::measure_each(experiment, &cases, &plan, &stop))?;
     let view = MeasuredView::new(protocol.name(), experiment, &plan, &cases, &measured);
-    Ok(teller.tell_report(&MeasureReport { view, plan, took: began.elapsed() }))
+    Ok(teller.tell(&MeasureReport { view, plan, took: began.elapsed() }))
 }
 
 impl Report for MeasureReport {

@@ -108,7 +108,7 @@ fn simulate(
         kit_advice: None,
     };
     report.kit_advice = real.and_then(|real| real.keep_for_kit(found, &report, &mut teller));
-    Ok(teller.tell_report(&report))
+    Ok(teller.tell(&report))
 }
 
 impl Report for SimulateReport<'_> {

@@ -13,6 +13,7 @@ use crate::shared::args::{MemoryArg, ModelArgs, OutputArg, ReportArgs, TimeArg};
 
 pub(crate) use history_conventions::{ClockArg, FailedCasArg, KeysArg, NilReadArg, PutReturnsArg};
 
+/// The arguments of `validate`.
 // The arguments of `validate`.
 #[derive(Debug, Args)]
 pub(crate) struct ValidateArgs {
@@ -37,6 +38,7 @@ pub(crate) struct ValidateArgs {
     pub(crate) model: ModelArgs,
 }
 
+/// The options that say how a recording is checked. `explore` and `record` take them too.
 // The options of every command that checks a recording.
 #[derive(Clone, Debug, Default, PartialEq, Args)]
 #[command(mut_arg("time_limit", |arg| arg.help(
@@ -140,6 +142,7 @@ pub(crate) fn recorded_formats() -> clap::builder::PossibleValuesParser {
     clap::builder::PossibleValuesParser::new(history::Format::names())
 }
 
+/// The arguments of `generate`.
 // The arguments of `generate`.
 #[derive(Debug, Args)]
 pub(crate) struct GenerateArgs {

@@ -13,6 +13,7 @@ mod own_model;
 mod plan;
 mod reading;
 mod reasoning;
+mod result;
 mod running_model;
 mod servers;
 mod transactions;
@@ -38,6 +39,7 @@ use crate::traces::args::ValidateArgs;
 use crate::traces::output::{LeftOut, MOST_IN_FULL, Recording, Section, Validation};
 pub(crate) use plan::{Plan, teller};
 use reading::Read;
+pub(crate) use result::Validated;
 pub(crate) use running_model::OwnModel;
 
 pub(crate) fn run(context: &Context, args: &ValidateArgs) -> Result<Exit, Failure> {
@@ -52,7 +54,7 @@ pub(crate) fn run(context: &Context, args: &ValidateArgs) -> Result<Exit, Failur
     plan.model = OwnModel::start(command, args.model.answer_time)?;
     let validation = validate(&plan)?;
     write_witness(&plan, &validation, &mut teller);
-    let (mut outcome, json) = validation.report();
+    let (mut outcome, report) = validation.report();
     let page = || {
         let page = page(&plan, &validation, true);
         plan.model.iter().try_for_each(|model| model.check()).map(|()| page)
@@ -63,7 +65,7 @@ pub(crate) fn run(context: &Context, args: &ValidateArgs) -> Result<Exit, Failur
         teller.wrote(Some(page().and_then(|page| kit::write_page(folder, page, &outcome))));
         outcome.details.extend(kit::page(folder).map(|page| output::next_steps::page(&page)));
     }
-    let exit = teller.tell(outcome, &json, page);
+    let exit = teller.tell(&Validated { outcome, report, page: &page });
     let has_unread_logs = plan.protocol.is_none() && plan.paths.iter().all(|path| path.is_dir());
     if exit == Exit::Violated && has_unread_logs {
         finding::advice(&plan.paths).inspect(|advice| output::note(advice));

@@ -148,7 +148,7 @@ impl Search<'_> {
             let saved = self.store.save(folder.path(), STOPPED);
             teller.wrote(Some(saved.map(|path| self.report.stopped_run = Some(path))));
         }
-        Ok(teller.tell_report(&self))
+        Ok(teller.tell(&self))
     }
 
     /// Counts a run, and returns it if it has a new symptom.

@@ -216,7 +216,7 @@ fn finish(
         has_page: plan.asked.has_page,
         kit_advice: None,
     });
-    teller.tell_report(&AllScopesReport {
+    teller.tell(&AllScopesReport {
         program,
         registry: plan.context.registry,
         protocol,

@@ -52,7 +52,7 @@ pub(super) fn run(
     }
     // Nobody misses the row of a protocol without such a network, but the user's options can remove others.
     refused.retain(|(_, error)| !matches!(error, NetworkError::Undefined(_)));
-    Ok(teller.tell_report(&NetworkTableReport {
+    Ok(teller.tell(&NetworkTableReport {
         program: plan.context.program(),
         asked: &plan.asked,
         networks,

@@ -12,6 +12,8 @@ use diagnosis::ClusterReport;
 use serde::{Serialize, Serializer};
 use serde_json::Value;
 
+use crate::shared::runtime::error::Exit;
+
 pub(crate) use self::history::{
     BrokenGuarantee, Evidence, GuaranteeRow, HistoryReport, LevelReport, Outage, RecordingReport,
     SurveyReport, UnreadReport, WriteCounts,
@@ -32,6 +34,22 @@ pub(crate) enum ValidationReport {
 }
 
 impl ValidationReport {
+    /// Returns the report with an error as its verdict, because a result file could not be written.
+    pub(crate) fn overruled(&self) -> ValidationReport {
+        match self.clone() {
+            ValidationReport::Single(history) => {
+                ValidationReport::Single(history.map(HistoryReport::beside_error))
+            }
+            ValidationReport::Several(several) => {
+                let worst = several.worst.map(HistoryReport::beside_error);
+                ValidationReport::Several(SeveralReport { worst, ..several })
+            }
+            ValidationReport::WithLogs(logs) => {
+                ValidationReport::WithLogs(LogsReport { verdict: Exit::Failed.name(), ..logs })
+            }
+        }
+    }
+
     /// Returns the history with the worst verdict, if it was judged.
     #[cfg(feature = "record")]
     pub(crate) fn worst_recording(&self) -> Option<&RecordingReport> {
