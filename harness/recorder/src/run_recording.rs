@@ -1,5 +1,6 @@
 //! Runs one recording from its beginning to its end, and manages its directory.
 
+use std::hash::RandomState;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Instant;
@@ -69,6 +70,7 @@ impl<'a> Prepared<'a> {
         let Prepared { system, plan, directory, environment } = self;
         let command_line = environment.command_line();
         let (began, passwords) = (Instant::now(), secrets(plan, &command_line));
+        seed_hashing(plan);
         let description = RunDescription::of(
             system.name(),
             system.is_embedded(),
@@ -134,6 +136,14 @@ fn secrets(plan: &Plan, command_line: &[String]) -> Passwords {
     settings.for_each(|(_, value)| passwords.add(value));
     plan.secret_variables.iter().flat_map(std::env::var).for_each(|value| passwords.add(&value));
     passwords
+}
+
+/// Lets the standard library fetch its random keys now, and skips as many of them as stored deterministic runs expect.
+/// The fetch is a system call, whose place decides the order of threads, and the next key gives the prefix of all keys.
+fn seed_hashing(plan: &Plan) {
+    for _ in 0..=usize::from(plan.transactions.is_some()) {
+        std::hint::black_box(RandomState::new());
+    }
 }
 
 /// Makes a write beyond `ulimit -f` fail, in this thread and those that it starts. Its signal would end the program
