@@ -20,7 +20,7 @@
 //! | `environment/` | What differs between real time and the supervisor: one trait, and its two implementations. |
 //! | `final_reads` | Ends real and simulated recordings alike. |
 //! | `systems/` | A folder for each built-in system: how its nodes start, and how clients talk to them. |
-//! | `demonstrations` | The ready-made recordings of these systems, as a table. |
+//! | `demonstration`, `systems/demonstrations` | The ready-made recordings of these systems, as a table. |
 //! | `access/`, `credentials` | Addresses, users and TLS of clusters that already run. |
 //! | `own/` | Adapts the user's system: a [`Client`] in Rust through [`record_with`], or a [`Program`]. |
 //! | [`seeded`] | Starts the recorder again under the supervisor, replays, and draws the runs of a search. |
@@ -70,7 +70,7 @@
 
 mod access;
 mod credentials;
-mod demonstrations;
+mod demonstration;
 mod environment;
 mod error;
 mod fault_kinds;
@@ -99,7 +99,7 @@ mod watchers;
 mod workload;
 
 pub use credentials::{Credentials, PASSWORD_VARIABLE};
-pub use demonstrations::{Demonstration, Expectation};
+pub use demonstration::{Demonstration, Expectation};
 pub use error::Error;
 pub use fault_kinds::Fault;
 pub use fault_schedule::{FaultPattern, PlannedFault, Schedule, Target};

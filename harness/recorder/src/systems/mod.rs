@@ -1,5 +1,6 @@
 //! The systems that can be recorded, with one file or folder for each. No system uses the code of another one.
 
+mod demonstrations;
 mod etcd;
 #[cfg(any(target_os = "linux", all(target_os = "macos", target_arch = "x86_64")))]
 mod raft_rs;

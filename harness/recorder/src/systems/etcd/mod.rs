@@ -20,8 +20,8 @@ use std::time::Duration;
 
 use self::client::{Client, below};
 use self::gateway::{Gateway, Token, explained};
+use super::demonstrations;
 use crate::access::{Access, AddressForms};
-use crate::demonstrations;
 use crate::fault_schedule::READMITTED;
 use crate::live::background::Store;
 use crate::live::network::{Dialer, Identify, LOOPBACK, Proxy};

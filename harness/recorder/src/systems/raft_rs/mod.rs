@@ -19,7 +19,7 @@ mod server_log;
 mod simulation;
 
 use self::server_log::ServerLog;
-use crate::demonstrations;
+use super::demonstrations;
 use crate::{
     Bug, Defaults, Demonstration, Error, Fault, Object, Output, Pace, Plan, ReadMode,
     RecordedCluster, System, TransactionKeys,

@@ -18,8 +18,8 @@ use std::time::Duration;
 
 use self::client::Client;
 use self::login::Login;
+use super::demonstrations;
 use crate::access::{Access, AddressForms};
-use crate::demonstrations;
 use crate::environment::Environment;
 use crate::live::network::{Dialer, LOOPBACK, Proxy};
 use crate::live::process::{Node, is_installed};

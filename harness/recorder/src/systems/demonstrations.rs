@@ -6,90 +6,10 @@
 // Some platforms lack the system `raft-rs`.
 #![cfg_attr(not(target_os = "linux"), allow(dead_code))]
 
-use self::Expectation::{Holds, Violation, ViolationUntil};
+use crate::Expectation::{Violation, ViolationUntil};
 use crate::Fault::{Compact, Delay, Kill, KillAfterAck, Partition, Pause, SlowDisk};
 use crate::Target::{All, Follower, Leader, Random, Voter};
-use crate::{Fault, FaultPattern, Object, PlannedFault, Sessions, Target, Watcher};
-
-/// A ready-made recording that demonstrates a behaviour of a system.
-#[derive(Debug)]
-pub struct Demonstration {
-    /// Name on the command line.
-    pub name: &'static str,
-    /// Short description of the behaviour.
-    pub summary: &'static str,
-    /// The verdict that the recording should have.
-    pub expected: Expectation,
-    /// Name of the [`ReadMode`](crate::ReadMode) that clients use, unless it is the system's default.
-    pub reads: Option<&'static str>,
-    /// Name of the seeded bug that is switched on, if the behaviour needs one.
-    pub bug: Option<&'static str>,
-    /// Number of nodes, unless it is the system's default.
-    pub nodes: Option<usize>,
-    /// Type of the objects that clients use, unless it is the system's default.
-    pub object: Option<Object>,
-    /// Whether clients run transactions instead.
-    pub has_transactions: bool,
-    /// How clients choose the node for an operation.
-    pub sessions: Sessions,
-    /// Duration in seconds.
-    pub seconds: u64,
-    /// Operations per second, of all clients together.
-    pub rate: u32,
-    /// Number of clients.
-    pub clients: usize,
-    /// Names and values of further settings for each node.
-    pub settings: &'static [(&'static str, &'static str)],
-    /// The clients that watch keys.
-    pub watchers: &'static [Watcher],
-    /// The faults.
-    pub faults: FaultPattern,
-}
-
-impl Demonstration {
-    /// The values that an entry of a table leaves out.
-    pub const BASE: Demonstration = Demonstration {
-        name: "",
-        summary: "",
-        expected: Holds,
-        reads: None,
-        bug: None,
-        nodes: None,
-        object: None,
-        has_transactions: false,
-        sessions: Sessions::Pinned,
-        seconds: 15,
-        rate: 300,
-        clients: 9,
-        settings: &[],
-        watchers: &[],
-        faults: FaultPattern::NONE,
-    };
-}
-
-/// The verdict that a demonstration should have.
-#[derive(Debug, Clone, Copy)]
-pub enum Expectation {
-    /// The history is linearizable, or strictly serializable.
-    Holds,
-    /// It is not.
-    Violation,
-    /// A published bug breaks a guarantee. The list has the first repaired release of each series, in ascending order.
-    ViolationUntil(&'static [[u32; 3]]),
-}
-
-impl Expectation {
-    /// Whether a release is expected to fail. `version` ends with its number, as in `etcd 3.5.4`.
-    #[must_use]
-    pub fn is_violation_in(self, version: &str) -> bool {
-        let ViolationUntil(repairs) = self else { return matches!(self, Violation) };
-        let mut numbers = version.rsplit(' ').take(1).flat_map(|last| last.split(['.', '-']));
-        let release: [u32; 3] =
-            std::array::from_fn(|_| numbers.next().and_then(|one| one.parse().ok()).unwrap_or(0));
-        let repair = repairs.iter().find(|repair| release[..2] <= repair[..2]);
-        repair.is_some_and(|repair| release < *repair)
-    }
-}
+use crate::{Demonstration, Fault, FaultPattern, Object, PlannedFault, Sessions, Target, Watcher};
 
 const fn fault(at_ms: u64, kind: Fault, target: Target, for_ms: u64) -> PlannedFault {
     PlannedFault::new(at_ms, kind, target, for_ms)
@@ -103,7 +23,7 @@ const fn whole_rounds(period_ms: u64, round: &'static [PlannedFault]) -> FaultPa
 
 /// Slow messages make an election longer, so that it has several candidates. The leader restarts, and the next node
 /// that votes crashes right after it has sent its vote. If it forgets that vote, it can vote again in the same term.
-pub(crate) const VOTES: FaultPattern = FaultPattern::every(
+pub(super) const VOTES: FaultPattern = FaultPattern::every(
     951,
     &[
         fault(1900, Delay, All, 500).by(30),
@@ -113,10 +33,10 @@ pub(crate) const VOTES: FaultPattern = FaultPattern::every(
 );
 
 /// All nodes lose power at once.
-pub(crate) const POWER: FaultPattern = FaultPattern::every(700, &[fault(1700, Kill, All, 100)]);
+pub(super) const POWER: FaultPattern = FaultPattern::every(700, &[fault(1700, Kill, All, 100)]);
 
 /// The leader is cut off.
-pub(crate) const CUT: FaultPattern =
+pub(super) const CUT: FaultPattern =
     FaultPattern::every(700, &[fault(1700, Partition, Leader, 500)]);
 
 /// A follower is paused while the leader asks it to acknowledge reads. When the follower resumes, it acknowledges all
@@ -136,7 +56,7 @@ const SIMULATED: Demonstration =
     Demonstration { seconds: 60, rate: 1000, clients: 12, ..Demonstration::BASE };
 
 /// The demonstrations of `raft-rs`.
-pub(crate) const RAFT_RS: &[Demonstration] = &[
+pub(super) const RAFT_RS: &[Demonstration] = &[
     Demonstration {
         name: "elections",
         summary: "leaders and voters crash, without any seeded bug",
@@ -239,7 +159,7 @@ const FALLING_REVISION: Demonstration = Demonstration {
 };
 
 /// The demonstrations of etcd. The numbers are those of its issues.
-pub(crate) const ETCD: &[Demonstration] = &[
+pub(super) const ETCD: &[Demonstration] = &[
     CUT_OFF_MEMBER,
     LINEARIZABLE_READS,
     Demonstration {
@@ -309,7 +229,7 @@ pub(crate) const ETCD: &[Demonstration] = &[
 // ---- ZooKeeper ---------------------------------------------------------------------------------
 
 /// The demonstrations of ZooKeeper.
-pub(crate) const ZOOKEEPER: &[Demonstration] = &[
+pub(super) const ZOOKEEPER: &[Demonstration] = &[
     Demonstration {
         name: "paused-leader",
         summary: "a `sync` and then a read, on a leader that was paused and replaced",
@@ -365,7 +285,7 @@ pub(crate) const ZOOKEEPER: &[Demonstration] = &[
 // ---- Redis -------------------------------------------------------------------------------------
 
 /// The demonstrations of Redis.
-pub(crate) const REDIS: &[Demonstration] = &[
+pub(super) const REDIS: &[Demonstration] = &[
     Demonstration {
         name: "delayed-replica",
         summary: "reads from replicas that receive writes 10 ms late",
