@@ -145,8 +145,7 @@ fn a_protocol_is_named_only_in_its_own_files_and_in_the_list() {
         let is_figure = source.path.starts_with("tools/bench/");
         // A recorded system may have the same name as its protocol. Only the files of that system contain the
         // name.
-        let is_system = source.path.starts_with("harness/recorder/src/systems/")
-            || source.path == "harness/recorder/src/demonstrations.rs";
+        let is_system = source.path.starts_with("harness/recorder/src/systems/");
         let is_own = ["models/src/protocols/", "traces/conformance/src/protocols/"]
             .iter()
             .any(|folder| source.path.starts_with(folder));
