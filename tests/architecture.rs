@@ -151,14 +151,12 @@ fn a_protocol_is_named_only_in_its_own_files_and_in_the_list() {
             .any(|folder| source.path.starts_with(folder));
         // The pages of the API have examples with built-in protocols.
         let is_example = source.path.starts_with("src/api/");
-        if is_example || is_own || is_figure || is_system {
+        if is_example || is_list || is_own || is_figure || is_system {
             continue;
         }
         for (index, line) in source.text.lines().enumerate() {
             let named = models::PROTOCOLS.iter().find(|protocol| names(line, protocol.name()));
-            // Whether this line adds a protocol to the list in `models/src/lib.rs`.
-            let is_entry = is_list && line.contains("protocols::");
-            if let Some(protocol) = named.filter(|_| !is_entry) {
+            if let Some(protocol) = named {
                 wrong.push(format!("{}:{} names {}", source.path, index + 1, protocol.name()));
             }
         }

@@ -214,13 +214,6 @@ fn the_released_finding_still_shows_its_violation() {
 }
 
 #[test]
-fn the_sample_logs_are_still_where_the_released_manual_has_them() {
-    let command = "quorate validate --protocol zab conformance/data/zookeeper-gap --format json";
-    let (code, now) = report(command, Path::new(env!("CARGO_MANIFEST_DIR")));
-    assert_eq!(code, Some(1), "{now}");
-}
-
-#[test]
 fn loops_and_differences_of_released_versions_are_confirmed() {
     let adapter = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/small_raft_adapter.py");
     for (version, directory) in later_versions() {

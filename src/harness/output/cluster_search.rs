@@ -4,7 +4,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
 
 use super::record::{NOT_EXPLORED, UNREAD};
 use crate::shared::output::formatting::{
@@ -14,6 +13,7 @@ use crate::shared::output::next_steps;
 use crate::shared::output::outcome::{Check, Outcome};
 use crate::shared::output::style::one_line;
 use crate::shared::runtime::error::Exit;
+use crate::traces::output::ValidationReport;
 
 /// The name of the suite in JUnit's XML.
 const SUITE: &str = "search";
@@ -111,8 +111,8 @@ pub(crate) struct Finding {
     pub(crate) directory: PathBuf,
     pub page: PathBuf,
     pub(crate) replay: String,
-    /// The report of `validate`. It borrows from its history, so it is kept in serialised form, and never read.
-    pub(crate) validation: Value,
+    /// `None` if a node has aborted before there was any history.
+    pub(crate) validation: Option<ValidationReport>,
     #[serde(skip)]
     pub(crate) history: Outcome,
 }

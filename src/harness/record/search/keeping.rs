@@ -3,7 +3,6 @@
 use std::path::{Path, PathBuf};
 
 use recorder::System;
-use serde_json::json;
 use tempfile::TempDir;
 
 use crate::harness::output::cluster_search::{Finding, Origin};
@@ -51,7 +50,7 @@ impl FindingStore<'_> {
         // A node can abort before there is any history.
         if let Ok(validation) = self.examiner.runner.without_bar(|| validate(&plan)) {
             let (outcome, report) = validation.report();
-            (finding.history, finding.validation) = (outcome, json!(report));
+            (finding.history, finding.validation) = (outcome, Some(report));
             page = validate::page(&plan, &validation, true);
         }
         page.outcome = Some(finding.outcome().view());
