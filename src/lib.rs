@@ -116,7 +116,7 @@ pub use api::{
     registry, simulation,
 };
 #[doc(inline)]
-pub use checker::{Quorate, QuorateActors};
+pub use checker::{CheckerBuilder, Quorate, QuorateActors, Verdict};
 pub use {serde, stateright};
 
 #[cfg(feature = "record")]

@@ -152,7 +152,7 @@ fn an_exported_history_equals_the_recording() {
     let text = std::fs::read_to_string(recording).expect("a recording");
     for text in [
         text.as_str(),
-        r#"{"schema":1,"object":"register","initial":null,"clock":"ns","nil_read":"value","failed_cas":"observed"}
+        r#"{"schema":1,"object":"cas-register","initial":null,"clock":"ns","nil_read":"value","failed_cas":"observed"}
 {"process":"a\"b","key":"x","f":"write","value":"1","type":"ok","invoke":1000,"return":1010,"node":"n1","version":7}
 {"process":"nemesis","f":"partition","value":"n1","type":"info","invoke":1002,"return":1009}
 {"process":2,"key":"x","f":"cas","value":["1",null],"result":"2","type":"fail","invoke":1005,"return":1020}

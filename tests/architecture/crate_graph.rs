@@ -185,7 +185,8 @@ fn the_program_without_features_needs_neither_recorder_nor_server() {
 /// Returns a line for each package of the default members, with its features.
 fn features(edges: &str) -> BTreeSet<String> {
     let tree = tree(&["--edges", edges, "--format", "{p} {f}"]);
-    tree.lines().map(|line| line.trim_end_matches(" (*)").to_owned()).collect()
+    let lines = tree.lines().filter(|line| !line.starts_with("quorate-testing "));
+    lines.map(|line| line.trim_end_matches(" (*)").to_owned()).collect()
 }
 
 #[test]

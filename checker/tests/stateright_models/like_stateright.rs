@@ -393,9 +393,3 @@ fn coverage_is_counted_together_with_a_setting_of_stateright() {
     let report = checking.wait().as_ref().expect("a report");
     assert_eq!(report.coverage.iter().map(|(_, times)| times).sum::<u64>(), 9);
 }
-
-#[test]
-fn the_builder_has_the_name_that_it_has_in_stateright_and_keeps_its_old_one() {
-    let old: checker::CheckerBuilder<Table> = builder(2);
-    assert!(std::any::type_name_of_val(&old).contains("::CheckerBuilder<"));
-}

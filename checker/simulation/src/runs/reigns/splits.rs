@@ -14,8 +14,8 @@ use crate::runs::cast::Cast;
 use crate::runs::pick;
 use crate::runs::walk::{GoesOn, RandomWalk};
 
-/// Limit on the splits in a run. It leaves room for the several changes of leader that bugs like Figure 8 of the Raft
-/// paper need.
+/// Limit on the splits in a run. It leaves room for the several changes of leader that bugs in the rule for
+/// commits need.
 const SPLITS: usize = 8;
 /// Limit on the tasks of one side in a split, so that the sides take turns often.
 const MOST_TASKS: u8 = 6;
