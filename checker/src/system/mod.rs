@@ -326,7 +326,7 @@ pub type Together<P> = fn(&P, &[&<<P as Protocol>::Actor as Actor>::State]) -> O
 
 /// Whether a message in flight may still arrive, and if not, why. The protocol and its bounds decide this.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Fate {
+pub(crate) enum MessageStatus {
     /// The message may still arrive.
     Lives,
     /// A bound forbids the delivery of the message.

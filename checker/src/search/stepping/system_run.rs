@@ -14,8 +14,8 @@ use super::{Act, Claim, Effect, Offer, Recovery, Run, Steppable, TypedEvent, sho
 use crate::search::liveness::recovery;
 use crate::system::model::event_message_observer::Observer;
 use crate::system::{
-    Condition, Envelope, Event, Fate, Healing, Kind, Network, Protocol, Purpose, Standing, System,
-    SystemState, variant_of,
+    Condition, Envelope, Event, Healing, Kind, MessageStatus, Network, Protocol, Purpose, Standing,
+    System, SystemState, variant_of,
 };
 
 impl<P: Protocol> Steppable for System<P> {
@@ -133,7 +133,9 @@ impl<'m, P: Protocol> SystemRun<'m, P> {
         while let Some(index) = last_concerning(&self.offers[..end], acted) {
             let stays = match &self.events[index] {
                 Event::Deliver(envelope) if is_ordered => self.state.network.contains(envelope),
-                Event::Deliver(envelope) => self.system.fate(&self.state, envelope) == Fate::Lives,
+                Event::Deliver(envelope) => {
+                    self.system.status(&self.state, envelope) == MessageStatus::Lives
+                }
                 _ => false,
             };
             if !stays {

@@ -14,7 +14,7 @@ use crate::system::event::{Cause, Event, Step};
 use crate::system::network::clients::client_id;
 use crate::system::network::{Envelope, Network, NetworkKind};
 use crate::system::state::{Local, SystemState};
-use crate::system::{Fate, Pending, Protocol};
+use crate::system::{MessageStatus, Pending, Protocol};
 
 /// Highest number of messages that are delivered in a round. A round is an event together with all messages
 /// that follow from it. A longer round is assumed never to end.
@@ -205,7 +205,7 @@ impl<P: Protocol> System<P> {
         let mut network =
             std::mem::replace(&mut state.network, Network::new(NetworkKind::Unordered));
         network.purge(|envelope, copies| {
-            let lives = self.fate(state, envelope) == Fate::Lives;
+            let lives = self.status(state, envelope) == MessageStatus::Lives;
             if !lives {
                 observer.obsolete(envelope, copies);
             }
@@ -216,16 +216,16 @@ impl<P: Protocol> System<P> {
 
     /// Decides whether a message in flight may still arrive, is withheld by a bound, or is obsolete because it
     /// can never have an effect.
-    pub(crate) fn fate(
+    pub(crate) fn status(
         &self,
         state: &SystemState<P>,
         envelope: &Envelope<<P::Actor as Actor>::Msg>,
-    ) -> Fate {
+    ) -> MessageStatus {
         // Keeps a message to a crashed actor, which may start again and react to the message.
-        let Some(receiver) = state.state_of(envelope.to) else { return Fate::Lives };
+        let Some(receiver) = state.state_of(envelope.to) else { return MessageStatus::Lives };
         let may_restart = self.may_restart(&state.spent);
         let sender = state.state_of(envelope.from);
-        self.fate_between(&Pending::new(envelope, receiver, sender, may_restart))
+        self.status_between(&Pending::new(envelope, receiver, sender, may_restart))
     }
 
     /// Whether the bounds allow one more crash and one more restart. If so, an actor that is running now can
@@ -234,25 +234,25 @@ impl<P: Protocol> System<P> {
         spent.crashes < self.environment.crashes && spent.restarts < self.environment.restarts
     }
 
-    pub(crate) fn fate_between(&self, pending: &Pending<'_, P>) -> Fate {
+    pub(crate) fn status_between(&self, pending: &Pending<'_, P>) -> MessageStatus {
         if let Some(bound) = self.protocol.never_delivered(pending) {
             self.reached.note(bound);
-            return Fate::Withheld;
+            return MessageStatus::Withheld;
         }
         match self.environment.purge && self.protocol.is_obsolete(pending) {
-            true => Fate::Obsolete,
-            false => Fate::Lives,
+            true => MessageStatus::Obsolete,
+            false => MessageStatus::Lives,
         }
     }
 
     /// Decides whether a message in flight may still arrive, is withheld by a bound, or is obsolete. Looks only at
     /// the message and its receiver, so that the result is valid for every sender. Returns `None` if the protocol's
     /// answer also depends on the sender's state, or on whether an actor may restart.
-    pub(crate) fn fate_for(
+    pub(crate) fn status_for(
         &self,
         envelope: &Envelope<<P::Actor as Actor>::Msg>,
         receiver: &<P::Actor as Actor>::State,
-    ) -> Option<Fate> {
+    ) -> Option<MessageStatus> {
         let pending = Pending::new(envelope, receiver, None, false);
         let bound = self.protocol.never_delivered(&pending);
         if pending.is_asked_for_more() {
@@ -260,13 +260,13 @@ impl<P: Protocol> System<P> {
         }
         if let Some(bound) = bound {
             self.reached.note(bound);
-            return Some(Fate::Withheld);
+            return Some(MessageStatus::Withheld);
         }
         let is_obsolete = self.environment.purge && self.protocol.is_obsolete(&pending);
-        let fate = if is_obsolete { Fate::Obsolete } else { Fate::Lives };
+        let status = if is_obsolete { MessageStatus::Obsolete } else { MessageStatus::Lives };
         // With unbounded faults, a message is dropped only because of its receiver.
-        let undecided = self.unbounded.as_ref().map(|_| Fate::Lives);
-        (!pending.is_asked_for_more()).then_some(fate).or(undecided)
+        let undecided = self.unbounded.as_ref().map(|_| MessageStatus::Lives);
+        (!pending.is_asked_for_more()).then_some(status).or(undecided)
     }
 
     /// Returns the state after the network has lost one copy of this message.
@@ -411,7 +411,7 @@ impl<P: Protocol> System<P> {
         observer: &mut Observer<P>,
     ) -> Option<SystemState<P>> {
         state.locals.get(usize::from(envelope.to))?.running.as_ref()?;
-        if self.unbounded.is_some() && self.fate(state, envelope) == Fate::Withheld {
+        if self.unbounded.is_some() && self.status(state, envelope) == MessageStatus::Withheld {
             return None;
         }
         let input = Input::Message(envelope.from, &envelope.message);
@@ -442,7 +442,10 @@ impl<P: Protocol> System<P> {
         envelope: &Envelope<<P::Actor as Actor>::Msg>,
     ) {
         let is_spent = next.spent.duplicates >= self.environment.duplicates;
-        if is_spent && !self.reached.has("duplicates") && self.fate(next, envelope) == Fate::Lives {
+        if is_spent
+            && !self.reached.has("duplicates")
+            && self.status(next, envelope) == MessageStatus::Lives
+        {
             self.reached.note("duplicates");
         }
     }

@@ -1,7 +1,7 @@
 //! Lifts the limits on crashes, duplicates and repeated timers from a system.
 
 use super::System;
-use crate::system::{Condition, Fate, Protocol, SystemState};
+use crate::system::{Condition, MessageStatus, Protocol, SystemState};
 
 /// What a system [with unbounded faults](System::with_unbounded_faults) covers, and what it leaves out.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -85,7 +85,9 @@ impl<P: Protocol> System<P> {
     pub(super) fn as_if_bounded(&self, state: &SystemState<P>) -> SystemState<P> {
         let mut purged = state.clone();
         if self.unbounded.is_some() {
-            purged.network.purge(|envelope, _| self.fate(state, envelope) != Fate::Lives);
+            purged
+                .network
+                .purge(|envelope, _| self.status(state, envelope) != MessageStatus::Lives);
         }
         purged
     }

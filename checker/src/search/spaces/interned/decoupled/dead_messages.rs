@@ -14,7 +14,7 @@ use crate::search::common::error::guarded;
 use crate::search::spaces::Space;
 use crate::search::spaces::interned::machines::actor_system_interface::{Input, Number};
 use crate::search::spaces::interned::verification::renamed_transitions::Item;
-use crate::system::Fate;
+use crate::system::MessageStatus;
 
 /// Returns the messages that may have had an effect after they were dropped, with all their renamed forms. The table of
 /// local transitions must have all renamed forms.
@@ -125,7 +125,7 @@ impl Graph<'_, '_> {
         });
         following.filter_map(move |local| {
             let (slot, state) = tables.locals.item(local).0;
-            if machine.fate(envelope, state) == Some(Fate::Withheld) {
+            if machine.status(envelope, state) == Some(MessageStatus::Withheld) {
                 return None;
             }
             Some((local, machine.react(*slot, state, Input::Message(envelope))?.local != *state))

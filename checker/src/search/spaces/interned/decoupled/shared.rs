@@ -13,7 +13,7 @@ use crate::search::spaces::interned::machines::actor_system_interface::Number;
 use crate::search::spaces::interned::property_bitsets::Set;
 use crate::search::spaces::interned::tables::memo::Memo;
 use crate::search::spaces::interned::verification::renamed_transitions::{Item, Mirror};
-use crate::system::Fate;
+use crate::system::MessageStatus;
 
 /// Guesses that make the search faster. If one turns out wrong, the search begins again without it.
 pub(super) struct Shortcuts {
@@ -120,8 +120,10 @@ impl<'s> Shared<'s> {
         let unheeded = |&answer: &Number| {
             let first =
                 self.locals.get(self.initial.1[members(tables.message_facts(answer).to)])[0];
-            let is_dead =
-                matches!(self.space.fate(answer, first), Some(Fate::Withheld | Fate::Obsolete));
+            let is_dead = matches!(
+                self.space.status(answer, first),
+                Some(MessageStatus::Withheld | MessageStatus::Obsolete)
+            );
             is_dead.then_some((answer, first))
         };
         let is_idle = transition.after == transition.before

@@ -6,7 +6,7 @@ use super::sets::{Centre, EMPTY};
 use super::shared::Shared;
 use crate::search::spaces::interned::machines::actor_system_interface::{Input, Number};
 use crate::search::spaces::interned::tables::local_transitions::NONE;
-use crate::system::Fate;
+use crate::system::MessageStatus;
 
 /// A local transition, with its effect on the centre.
 #[derive(Clone, Copy)]
@@ -141,17 +141,23 @@ impl<'s> Steps<'s> {
     fn learn_delivery(&mut self, local: Number, place: usize, message: Number) -> u32 {
         let space = self.shared.space;
         let (slot, state) = space.tables.locals.item(local).0;
-        let fate = |state| space.machine.fate(space.tables.envelopes.item(message).0, state);
-        let (fate, outcome) = if space.machine.is_running(state) {
-            let fate = fate(state);
-            let arrives = matches!(fate, Some(Fate::Lives | Fate::Obsolete));
-            (fate, if arrives { space.react(*slot, local, Input::Message(message)) } else { NONE })
+        let status = |state| space.machine.status(space.tables.envelopes.item(message).0, state);
+        let (status, outcome) = if space.machine.is_running(state) {
+            let status = status(state);
+            let arrives = matches!(status, Some(MessageStatus::Lives | MessageStatus::Obsolete));
+            (
+                status,
+                if arrives { space.react(*slot, local, Input::Message(message)) } else { NONE },
+            )
         } else {
-            (Some(self.fate_after_restart(local, message)), NONE)
+            (Some(self.status_after_restart(local, message)), NONE)
         };
-        self.reads_sender |= fate.is_none();
+        self.reads_sender |= status.is_none();
         let step = match outcome {
-            _ if fate != Some(Fate::Lives) && self.may_drop(message) && self.is_idle(outcome) => {
+            _ if status != Some(MessageStatus::Lives)
+                && self.may_drop(message)
+                && self.is_idle(outcome) =>
+            {
                 self.dead.push((message, local));
                 DEAD
             }
@@ -186,13 +192,13 @@ impl<'s> Steps<'s> {
             && !self.shared.shortcuts.kept_messages.contains(&message)
     }
 
-    fn fate_after_restart(&mut self, crashed: Number, message: Number) -> Fate {
+    fn status_after_restart(&mut self, crashed: Number, message: Number) -> MessageStatus {
         let (first, _) = self.shared.initial;
         let is_dead = self.may_drop(message)
             && self.own(crashed, first.counters).all(|restart| {
                 self.is_dead(self.locals[crashed as usize].steps[restart as usize].after, message)
             });
-        if is_dead { Fate::Obsolete } else { Fate::Lives }
+        if is_dead { MessageStatus::Obsolete } else { MessageStatus::Lives }
     }
 
     fn own(&mut self, local: Number, counters: Number) -> std::ops::Range<u32> {

@@ -15,7 +15,7 @@ use crate::search::spaces::interned::tables::equal_components::Record;
 use crate::search::spaces::interned::tables::local_state_and_inbox::{Content, Dropped};
 use crate::search::spaces::interned::tables::local_transitions::NONE;
 use crate::search::spaces::interned::worker::Worker;
-use crate::system::Fate;
+use crate::system::MessageStatus;
 
 /// Components that a search has met since its last export, and the facts that the verification of obsolete
 /// messages needs about them.
@@ -62,7 +62,7 @@ pub(crate) struct Exported {
     outcomes: u32,
     recipes: usize,
     nodes: Vec<usize>,
-    fates: usize,
+    statuses: usize,
     dropped: usize,
     /// For each local state, whether it was exported as one that has occurred.
     occurred: Vec<bool>,
@@ -155,7 +155,7 @@ impl Interned<'_> {
             outcomes: tables.outcomes.len(),
             recipes: self.recipes.as_ref().map_or(0, boxcar::Vec::count),
             nodes: tables.nodes.iter().map(|nodes| nodes.len()).collect(),
-            fates: tables.fates.len(),
+            statuses: tables.statuses.len(),
             dropped: tables.dropped.len(),
             occurred: Vec::new(),
         }
@@ -184,8 +184,9 @@ impl Interned<'_> {
             contents.flat_map(|one| [one.len() as Number].into_iter().chain(one.iter().copied()))
         };
         let slots = (0..now.nodes.len()).filter(|_| with_nodes);
-        let fates = numbers(since.fates, now.fates).map(|number| tables.fates.item(number));
-        let obsolete = fates.filter(|(_, fate)| *fate == Some(Fate::Obsolete));
+        let statuses =
+            numbers(since.statuses, now.statuses).map(|number| tables.statuses.item(number));
+        let obsolete = statuses.filter(|(_, status)| *status == Some(MessageStatus::Obsolete));
         let counters = |number| self.machine.counters_to_bytes(tables.counters.item(number).0);
         let dropped = |number| *tables.dropped.item(number).0;
         let steps =
@@ -231,7 +232,7 @@ impl Interned<'_> {
             *after.as_ref().unwrap_or(&before) == *self.history(step.after)
         };
         let is_obsolete = |&(message, receiver): &(Number, Number)| {
-            self.fate(message, receiver) == Some(Fate::Obsolete)
+            self.status(message, receiver) == Some(MessageStatus::Obsolete)
         };
         all.transitions.iter().all(sends_alike)
             && all.histories.iter().all(records_alike)
@@ -301,7 +302,7 @@ impl Worker<'_> {
             }
         }
         for &(obsolete, receiver) in &all.obsolete {
-            space.fate(message(obsolete), numbers.local(receiver));
+            space.status(message(obsolete), numbers.local(receiver));
         }
         for one in &all.dropped {
             let (receiver, sender) = (numbers.local(one.receiver), numbers.local(one.sender));

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::fingerprint::Fingerprint;
 use crate::search::common::untyped_values::{Opaque, Part};
-use crate::system::Fate;
+use crate::system::MessageStatus;
 
 /// Number that identifies a component (a part of a state, such as a message): its index in the table for this kind of
 /// component.
@@ -273,22 +273,22 @@ pub(crate) trait Machine: Sync {
     /// Returns whether a message can still have an effect, given its receiver's local state. `None` if the answer also
     /// depends on the sender, or on whether an actor can still restart. Called only for systems with
     /// [`Shape::purges`].
-    fn fate(&self, envelope: &Part, receiver: &Part) -> Option<Fate> {
+    fn status(&self, envelope: &Part, receiver: &Part) -> Option<MessageStatus> {
         let _ = (envelope, receiver);
-        Some(Fate::Lives)
+        Some(MessageStatus::Lives)
     }
     /// Returns whether a message can still have an effect, given the local states of its receiver and its sender.
     /// `sender` is `None` for a sender outside the system. `may_restart` says whether a running actor may still crash
     /// and start again.
-    fn fate_between(
+    fn status_between(
         &self,
         envelope: &Part,
         receiver: &Part,
         sender: Option<&Part>,
         may_restart: bool,
-    ) -> Fate {
+    ) -> MessageStatus {
         let _ = (envelope, receiver, sender, may_restart);
-        Fate::Lives
+        MessageStatus::Lives
     }
     /// Returns the messages that were sent before the search began, for example when the actors started, and that were
     /// removed because they were obsolete or a bound forbids their delivery.

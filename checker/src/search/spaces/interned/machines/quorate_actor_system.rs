@@ -18,8 +18,8 @@ use crate::system::model::reaction::{Input as HandlerInput, Reaction};
 use crate::system::network::MOST_COPIES;
 use crate::system::renaming::renamed;
 use crate::system::{
-    Cause, Condition, Envelope, Event, Fate, Kind, Local, Network, Pending, Protocol, Running,
-    Spent, Step, System, SystemState, client_id,
+    Cause, Condition, Envelope, Event, Kind, Local, MessageStatus, Network, Pending, Protocol,
+    Running, Spent, Step, System, SystemState, client_id,
 };
 
 /// A [`System`] whose states are divided into components: local states, messages, history, and counters of limited
@@ -376,24 +376,24 @@ impl<P: Protocol> Machine for SystemMachine<'_, P> {
         Some(Part::new(Spent { crashes, restarts, losses, duplicates, commands, timers }))
     }
 
-    fn fate(&self, envelope: &Part, receiver: &Part) -> Option<Fate> {
+    fn status(&self, envelope: &Part, receiver: &Part) -> Option<MessageStatus> {
         // Keeps a message to a crashed actor, because the actor may restart and then react to the message.
-        let Some(receiver) = Self::running(receiver) else { return Some(Fate::Lives) };
-        self.system.fate_for(Self::envelope(envelope), &receiver.state)
+        let Some(receiver) = Self::running(receiver) else { return Some(MessageStatus::Lives) };
+        self.system.status_for(Self::envelope(envelope), &receiver.state)
     }
 
-    fn fate_between(
+    fn status_between(
         &self,
         envelope: &Part,
         receiver: &Part,
         sender: Option<&Part>,
         may_restart: bool,
-    ) -> Fate {
+    ) -> MessageStatus {
         // Keeps a message to a crashed actor, because the actor may restart and then react to the message.
-        let Some(receiver) = Self::running(receiver) else { return Fate::Lives };
+        let Some(receiver) = Self::running(receiver) else { return MessageStatus::Lives };
         let sender = sender.and_then(Self::running).map(|running| &running.state);
         let envelope = Self::envelope(envelope);
-        self.system.fate_between(&Pending::new(envelope, &receiver.state, sender, may_restart))
+        self.system.status_between(&Pending::new(envelope, &receiver.state, sender, may_restart))
     }
 
     fn dropped_before(&self) -> Vec<Part> {

@@ -26,7 +26,7 @@ pub(crate) struct Order {
     message: Number,
     kind: u8,
 }
-use crate::system::Fate;
+use crate::system::MessageStatus;
 
 impl Worker<'_> {
     /// Fills [`Worker::moves`] with the events that are possible in the states in [`Worker::rows`]. With
@@ -145,8 +145,8 @@ impl Worker<'_> {
     fn note_duplicate(&mut self, step: Move) {
         let transition = self.space.tables.outcomes.transition(step.outcome);
         let Input::Message(message) = transition.input else { return };
-        let fate = match self.space.fate_of_copy(message, transition.after) {
-            Some(fate) => fate,
+        let status = match self.space.status_of_copy(message, transition.after) {
+            Some(status) => status,
             None => {
                 let tables = &self.space.tables;
                 let from = tables.message_facts(message).from;
@@ -160,7 +160,7 @@ impl Worker<'_> {
                 };
                 let sender = sender.map(|sender| tables.locals.item(sender).0);
                 let may_restart = self.counters(step.counters).may_restart;
-                self.machine.fate_between(
+                self.machine.status_between(
                     tables.envelopes.item(message).0,
                     &tables.locals.item(transition.after).0.1,
                     sender.map(|placed| &placed.1),
@@ -168,7 +168,7 @@ impl Worker<'_> {
                 )
             }
         };
-        if fate == Fate::Lives
+        if status == MessageStatus::Lives
             && let Some(bound) = self.unnoted.take()
         {
             self.machine.note(bound);

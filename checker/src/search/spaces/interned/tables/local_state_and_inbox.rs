@@ -17,7 +17,7 @@ use crate::search::spaces::interned::Interned;
 use crate::search::spaces::interned::machines::actor_system_interface::{
     Discipline, Input, Number,
 };
-use crate::system::Fate;
+use crate::system::MessageStatus;
 use crate::system::network::too_many_copies;
 
 /// Number of words that are stored for each node (an actor's local state with the messages in flight to it).
@@ -91,7 +91,7 @@ pub(crate) struct Nodes {
 
 /// Cache of whether messages can still have an effect, by message and local state of the receiver. `None` if the
 /// answer also depends on the sender, or on whether an actor can still restart.
-pub(crate) type Fates = Table<(Number, Number), Option<Fate>>;
+pub(crate) type Statuses = Table<(Number, Number), Option<MessageStatus>>;
 
 /// A message that was removed as obsolete, and the local states of its receiver and sender at that time.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -168,7 +168,7 @@ impl Interned<'_> {
         let hash = fingerprint(&("node", hash, &*hashes));
         let sender_dependent = messages
             .iter()
-            .filter(|message| self.shape.purges && self.fate(**message, local).is_none());
+            .filter(|message| self.shape.purges && self.status(**message, local).is_none());
         let sender_dependent =
             sender_dependent.map(|message| self.tables.message_facts(*message).from);
         let sender_dependent =
@@ -183,26 +183,35 @@ impl Interned<'_> {
 
     /// Returns whether a message can still have an effect, given its receiver's local state. `None` if the answer also
     /// depends on the sender, or on whether an actor can still restart.
-    pub(crate) fn fate(&self, message: Number, receiver: Number) -> Option<Fate> {
-        self.remembered_fate(&self.tables.fates, message, receiver)
+    pub(crate) fn status(&self, message: Number, receiver: Number) -> Option<MessageStatus> {
+        self.remembered_status(&self.tables.statuses, message, receiver)
     }
 
     /// Returns whether a message that has just been delivered could have an effect if it were delivered a second time.
     /// These results have a cache of their own. The messages that are obsolete according to the cache of
-    /// [`Interned::fate`] were removed from the network, and the search verifies these removals at its end. A second
+    /// [`Interned::status`] were removed from the network, and the search verifies these removals at its end. A second
     /// copy was never in flight, so there is nothing to verify.
-    pub(crate) fn fate_of_copy(&self, message: Number, receiver: Number) -> Option<Fate> {
-        self.remembered_fate(&self.tables.fates_of_copies, message, receiver)
+    pub(crate) fn status_of_copy(
+        &self,
+        message: Number,
+        receiver: Number,
+    ) -> Option<MessageStatus> {
+        self.remembered_status(&self.tables.statuses_of_copies, message, receiver)
     }
 
     /// Returns whether a message can still have an effect. Asks the protocol only once and caches the answer, because
     /// many nodes combine the same message with the same local state.
-    fn remembered_fate(&self, fates: &Fates, message: Number, receiver: Number) -> Option<Fate> {
+    fn remembered_status(
+        &self,
+        statuses: &Statuses,
+        message: Number,
+        receiver: Number,
+    ) -> Option<MessageStatus> {
         let tables = &self.tables;
         let ask = |_: &_| {
-            self.machine.fate(tables.envelopes.item(message).0, &tables.locals.item(receiver).0.1)
+            self.machine.status(tables.envelopes.item(message).0, &tables.locals.item(receiver).0.1)
         };
-        fates.item(fates.number((message, receiver), ask)).1
+        statuses.item(statuses.number((message, receiver), ask)).1
     }
 
     /// Inserts a message into the sorted inbox of an actor, so that equal inboxes are equal lists. Unordered
@@ -263,7 +272,7 @@ impl Interned<'_> {
         let mut content = Content::from_slice(&[local]);
         let lives = |message: &Number| {
             let may_die = self.shape.purges && slot != self.shape.slots;
-            !may_die || matches!(self.fate(*message, local), None | Some(Fate::Lives))
+            !may_die || matches!(self.status(*message, local), None | Some(MessageStatus::Lives))
         };
         content.extend(inbox.into_iter().filter(lives));
         self.node(slot, content)
@@ -378,18 +387,18 @@ impl Interned<'_> {
         let lives = |message: &Number| {
             let from = self.tables.message_facts(*message).from;
             let is_of_sender = sends.map_or(from >= self.shape.slots, |slot| slot == from);
-            if !is_of_sender || self.fate(*message, content[0]).is_some() {
+            if !is_of_sender || self.status(*message, content[0]).is_some() {
                 return true;
             }
             let envelope = self.tables.envelopes.item(*message).0;
             let state = sender.map(|placed| &placed.1);
-            let fate = self.machine.fate_between(envelope, &receiver.1, state, may_restart);
-            if fate == Fate::Obsolete {
+            let status = self.machine.status_between(envelope, &receiver.1, state, may_restart);
+            if status == MessageStatus::Obsolete {
                 let receiver = content[0];
                 let dropped = Dropped { message: *message, receiver, sender: number, may_restart };
                 self.tables.dropped.number(dropped, |_| ());
             }
-            fate == Fate::Lives
+            status == MessageStatus::Lives
         };
         let mut kept = Content::from_slice(&content[..1]);
         kept.extend(content[1..].iter().copied().filter(lives));

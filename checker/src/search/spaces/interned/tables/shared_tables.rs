@@ -6,7 +6,7 @@ use std::sync::atomic::Ordering::Relaxed;
 
 use super::component_table::Table;
 use super::histories::Histories;
-use super::local_state_and_inbox::{Dropped, Fates, Nodes};
+use super::local_state_and_inbox::{Dropped, Nodes, Statuses};
 use super::local_transitions::{Bundle, Outcomes};
 use super::memo::Memo;
 use crate::fingerprint::{Fingerprint, fingerprint};
@@ -85,10 +85,10 @@ pub(crate) struct Tables {
     pub(crate) outcomes: Outcomes,
     pub(crate) rounds: Table<Beginning, ()>,
     /// Whether messages can still have an effect, by message and local state of the receiver.
-    pub(crate) fates: Fates,
+    pub(crate) statuses: Statuses,
     /// Whether a delivered message could have an effect if a copy of it were delivered again, by message and local
     /// state of the receiver.
-    pub(crate) fates_of_copies: Fates,
+    pub(crate) statuses_of_copies: Statuses,
     /// Messages that were removed as obsolete because of the state of their sender, or because no actor can
     /// restart any more.
     pub(crate) dropped: Table<Dropped, ()>,
@@ -118,8 +118,8 @@ impl Tables {
             nodes: (0..=slots).map(|_| Nodes::default()).collect(),
             outcomes: Outcomes::default(),
             rounds: Table::default(),
-            fates: Table::default(),
-            fates_of_copies: Table::default(),
+            statuses: Table::default(),
+            statuses_of_copies: Table::default(),
             dropped: Table::default(),
             memos,
             settled: (0..slots).map(|_| Memo::default()).collect(),

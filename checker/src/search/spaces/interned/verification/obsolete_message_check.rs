@@ -27,7 +27,7 @@ use crate::search::spaces::interned::symmetry::Kind;
 use crate::search::spaces::interned::tables::local_state_and_inbox::Dropped;
 use crate::search::spaces::interned::tables::local_transitions::{LocalTransition, NONE};
 use crate::search::spaces::interned::worker::Worker;
-use crate::system::{CONTRADICTS_ITSELF, Fate};
+use crate::system::{CONTRADICTS_ITSELF, MessageStatus};
 
 /// Effect of a message on the actor that receives it.
 enum Effect<'s> {
@@ -103,12 +103,13 @@ pub(crate) fn find_wrongly_dropped(
 
 /// Returns all messages that the search has removed from the network because they were obsolete.
 fn dropped(space: &Interned<'_>) -> Vec<Dropped> {
-    let (fates, because_of_more) = (&space.tables.fates, &space.tables.dropped);
-    let fates = (0..fates.len() as Number).map(|number| fates.item(number));
-    let obsolete = fates.filter(|(_, fate)| *fate == Some(Fate::Obsolete)).map(|(pair, _)| {
-        let (message, receiver) = *pair;
-        Dropped { message, receiver, sender: NONE, may_restart: true }
-    });
+    let (statuses, because_of_more) = (&space.tables.statuses, &space.tables.dropped);
+    let statuses = (0..statuses.len() as Number).map(|number| statuses.item(number));
+    let obsolete =
+        statuses.filter(|(_, status)| *status == Some(MessageStatus::Obsolete)).map(|(pair, _)| {
+            let (message, receiver) = *pair;
+            Dropped { message, receiver, sender: NONE, may_restart: true }
+        });
     let others = 0..because_of_more.len() as Number;
     obsolete.chain(others.map(|number| *because_of_more.item(number).0)).collect()
 }
@@ -293,7 +294,7 @@ impl<'w, 's> Verifier<'w, 's> {
     fn effect(&self, message: Number, local: Number) -> Effect<'s> {
         let tables = &self.space.tables;
         let (slot, part) = tables.locals.item(local).0;
-        let is_withheld = || self.space.fate(message, local) == Some(Fate::Withheld);
+        let is_withheld = || self.space.status(message, local) == Some(MessageStatus::Withheld);
         if !self.space.machine.is_running(part) || is_withheld() {
             return Effect::Nothing;
         }
