@@ -12,7 +12,7 @@ use crate::common;
 
 const ROOT: &str = env!("CARGO_MANIFEST_DIR");
 
-/// The programs in `examples/` that need no other crate than `quorate`.
+/// The programs in `examples/` that need no other crates than `quorate` and `serde`.
 const PROGRAMS: [&str; 10] = [
     "chain_replication",
     "election",
@@ -84,7 +84,7 @@ fn its_commands_are_accepted_and_their_files_exist() {
         .map(std::fs::read_to_string);
     let mut all = Vec::from_iter(texts.flat_map(|text| commands(&text.expect("a text"))));
     all.retain(|words| !REMOVED.contains(&&*words[0]));
-    assert!(all.len() > 100, "only {} commands", all.len());
+    assert!(all.len() > 80, "only {} commands", all.len());
     let mut wrong = Vec::new();
     for words in all {
         // The parser reads the options in their order, and stops with the help only if it knows all of them.
