@@ -126,7 +126,7 @@ fn every_bug_that_some_transition_shows_is_found() {
 fn bugs_that_only_stale_messages_show_are_found_with_any_seed_and_told_in_few_steps() {
     for (bug, steps) in [("votes-twice", 3), ("stale-votes-counted", 4), ("adopts-any-term", 4)] {
         for seed in seeds(bug, 10, 10) {
-            let options = Options { seed: seed, ..Options::default() };
+            let options = Options { seed, ..Options::default() };
             let failure =
                 drive_bug("raft", "small", bug, &options).and_then(|report| report.failure);
             let failure = failure.unwrap_or_else(|| panic!("{bug}, seed {seed}"));

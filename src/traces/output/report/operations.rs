@@ -156,7 +156,7 @@ impl OperationReport {
             file: history.file_of(place).filter(|_| operation.line > 0).map(str::to_owned),
             item: history.item(place),
             error: error.map(str::to_owned),
-            text: text.map(Into::into),
+            text,
         }
     }
 }

@@ -33,6 +33,7 @@ impl ConsecutiveNumbers {
     }
 
     /// Number of different numbers that were looked up.
+    #[expect(clippy::len_without_is_empty, reason = "no caller asks whether there are none")]
     pub fn len(&self) -> u32 {
         self.count
     }

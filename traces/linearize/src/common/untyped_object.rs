@@ -138,6 +138,7 @@ pub trait Remote {
 }
 
 /// A table of states with numbers. Equal states have the same number.
+#[expect(clippy::len_without_is_empty, reason = "no caller asks whether there are none")]
 pub trait States {
     /// Number of different states.
     fn len(&self) -> usize;
