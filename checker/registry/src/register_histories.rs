@@ -5,7 +5,7 @@
 //! the results that clients saw. An operation without a return may have taken effect or not.
 //!
 //! The judge tries every order. That is exact, and fast enough for the few operations of a model. For long
-//! histories from real systems, the crate `histories` has faster engines.
+//! histories from real systems, the crate `linearize` has faster engines.
 
 use std::cell::Cell;
 use std::collections::HashSet;

@@ -44,7 +44,7 @@ pub static ALL: &[Mirror] = &[
     mirror!("commit-7", "Commit"),
 ];
 
-/// Names of the mirrors that `bench --tlc` measures by default.
+/// Names of the mirrors that `quorate-bench --tlc` measures by default.
 pub static MEASURED: &[&str] = &["raft-small", "paxos-three-numbers", "commit-7"];
 
 /// Names of the smallest mirror of each module, for `--quick`.

@@ -1,6 +1,6 @@
 //! Rules for the arguments and results of the functions that clients call, such as `read`: which functions
 //! have an argument or a result, and which results mean that the system refused the operation. This module
-//! checks only the form of a result. The crate `histories` decides whether a result is correct.
+//! checks only the form of a result. The crate `consistency` decides whether a result is correct.
 
 use crate::error::Problem;
 use history::{Function, Names, Operation, Outcome, Value, short};
