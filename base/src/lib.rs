@@ -14,3 +14,4 @@ pub mod sort;
 pub mod spelling;
 pub mod strong_components;
 pub mod terminal;
+pub mod text;

@@ -451,7 +451,8 @@ fn processes_with_different_commands_or_a_wrong_file_of_hosts_are_refused() {
         (&b"# nothing\n"[..], "the file names no host"),
         (b"127.0.0.1:7100\n127.0.0.1\n", "line 2: `127.0.0.1` is not a host with a port"),
         (b"127.0.0.1:7100\r127.0.0.1:7100\r", "line 2: `127.0.0.1:7100` is in the file twice"),
-        (b"\xff\xfe1\x002\x007\x00", "is not text"),
+        (b"\xff\xfe1\x002\x007\x00", "line 1: `127` is not a host with a port"),
+        (b"127.0.0.1:7100 # M\xfcller", "is not text"),
     ] {
         std::fs::write(directory.path().join("hosts"), text).expect("a file");
         assert_refused(&run(command, directory.path()), reason);

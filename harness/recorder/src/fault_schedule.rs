@@ -271,7 +271,7 @@ impl Schedule {
     /// # Errors
     /// The file cannot be read, or does not contain a schedule.
     pub fn read(path: &Path) -> Result<Schedule, Error> {
-        let text = std::fs::read_to_string(path)
+        let text = base::text::read(path)
             .map_err(|error| Error::file(path, format!("cannot be read: {error}")))?;
         let schedule: Schedule = serde_json::from_str(&text)
             .map_err(|error| Error::file(path, format!("is not a schedule of faults: {error}")))?;
@@ -412,6 +412,14 @@ mod tests {
         let path = directory.path().join("schedule.json");
         schedule.write(&path).expect("it is written");
         assert_eq!(Schedule::read(&path).expect("it is read"), schedule);
+
+        // Editors on Windows add a byte order mark, and PowerShell writes UTF-16.
+        let marked = format!("\u{feff}{}", std::fs::read_to_string(&path).expect("text"));
+        let wide = marked.encode_utf16().flat_map(u16::to_le_bytes).collect();
+        for bytes in [wide, marked.into_bytes()] {
+            std::fs::write(&path, bytes).expect("it is written");
+            assert_eq!(Schedule::read(&path).expect("it is read"), schedule);
+        }
         let again = Schedule::generate(&KINDS, None, PACE, Duration::from_secs(120), 11);
         assert_eq!(again, schedule);
         let other = Schedule::generate(&KINDS, None, PACE, Duration::from_secs(120), 12);

@@ -6,7 +6,6 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use crate::shared::files::without_byte_order_mark;
 use crate::shared::output::formatting::shell_word;
 use crate::shared::runtime::error::{Failure, Kind};
 
@@ -17,7 +16,7 @@ const HEAD_BYTES: u64 = 4096;
 /// name a protocol and a scope near the beginning.
 pub(crate) fn is_saved(path: &Path) -> bool {
     let mut head = Vec::new();
-    let read = |file: File| file.take(HEAD_BYTES).read_to_end(&mut head);
+    let read = |file: File| base::text::decoded(file).take(HEAD_BYTES).read_to_end(&mut head);
     // Only regular files are read, because the bytes of a pipe would be missing afterwards.
     if !path.is_file() || File::open(path).and_then(read).is_err() {
         return false;
@@ -25,7 +24,7 @@ pub(crate) fn is_saved(path: &Path) -> bool {
     let head = String::from_utf8_lossy(&head);
     let is_field =
         |name: &str| head.split(name).skip(1).any(|rest| rest.trim_start().starts_with(':'));
-    without_byte_order_mark(&head).trim_start().starts_with('{')
+    head.trim_start().starts_with('{')
         && is_field("\"protocol\"")
         && is_field("\"scope\"")
         && !is_recording(path)

@@ -228,23 +228,17 @@ pub(crate) enum Saved {
 
 /// Reads a file that `check` or `drive` has saved, or a complete report of one of them in JSON.
 pub(crate) fn read_saved(path: &Path) -> Result<Saved, Failure> {
-    let saved = read_text(path).and_then(|text| parse(without_byte_order_mark(&text)));
+    let saved = read_text(path).and_then(|text| parse(&text));
     saved.map_err(|failure| failure.in_file(path))
 }
 
 /// Reads a file of `drive` with the sentences about its differences, which [`SavedFailure`] skips.
 pub(crate) fn read_difference(path: &Path) -> Result<SavedDifference, Failure> {
     let parse = |text: String| {
-        let file =
-            from_str(without_byte_order_mark(&text)).map_err(|error| invalid_json(&error))?;
+        let file = from_str(&text).map_err(|error| invalid_json(&error))?;
         SavedDifference::read(&file).map_err(Failure::from)
     };
     read_text(path).and_then(parse).map_err(|failure| failure.in_file(path))
-}
-
-/// Removes the mark with which editors on Windows begin a file.
-pub(crate) fn without_byte_order_mark(text: &str) -> &str {
-    text.strip_prefix('\u{feff}').unwrap_or(text)
 }
 
 /// Reads a counterexample from a file of `check --save`, or from a complete report of `check --format json`.
@@ -284,7 +278,7 @@ pub(crate) fn read_text(path: &Path) -> Result<String, Failure> {
 
 fn text_of(file: impl Read) -> Result<String, Failure> {
     let mut bytes = Vec::new();
-    file.take(MOST_BYTES + 1).read_to_end(&mut bytes).map_err(unreadable)?;
+    base::text::decoded(file).take(MOST_BYTES + 1).read_to_end(&mut bytes).map_err(unreadable)?;
     if bytes.len() as u64 > MOST_BYTES {
         let message = format!("is larger than {} MiB", MOST_BYTES >> 20);
         return Err(Failure::new(Kind::File, message)

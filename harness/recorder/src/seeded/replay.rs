@@ -58,9 +58,9 @@ impl SeededRun {
             );
             return Err(Error::file(directory, what));
         }
-        let text = std::fs::read_to_string(&path)
+        let text = base::text::read(&path)
             .map_err(|error| Error::file(&path, format!("cannot be read: {error}")))?;
-        let what = match serde_json::from_str::<SeededRun>(text.trim_start_matches('\u{feff}')) {
+        let what = match serde_json::from_str::<SeededRun>(&text) {
             Err(error) => format!("does not describe a deterministic recording: {error}"),
             Ok(run) if run.schema != SCHEMA => {
                 format!("has the schema {}, but only {SCHEMA} can be read", run.schema)

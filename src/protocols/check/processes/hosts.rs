@@ -17,7 +17,7 @@ pub(super) fn read(path: &Path) -> Result<Vec<Member>, Failure> {
     let text = files::read_text(path).map_err(|failure| failure.in_file(path).hint(FORM))?;
     let wrong = |message: String| Failure::new(Kind::File, message).in_file(path);
     let mut members: Vec<Member> = Vec::new();
-    let text = files::without_byte_order_mark(&text).replace("\r\n", "\n");
+    let text = text.replace("\r\n", "\n");
     for (line, name) in (1..).zip(text.split(['\n', '\r'])) {
         let name = name.split('#').next().unwrap_or_default().trim();
         if name.is_empty() {

@@ -13,8 +13,6 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use encoding_rs_io::DecodeReaderBytesBuilder;
-
 use super::gzip::decompressed;
 use crate::error::{Error, NOT_UTF8, Problem, ProblemAtLine};
 use markdown_fences::FirstProse;
@@ -186,9 +184,7 @@ impl Input {
         for go_on in source.watchers {
             reader = Box::new(Watched { reader, go_on });
         }
-        // UTF-8 passes unchanged, so that the reader of the format reports an invalid byte with its line.
-        let text =
-            DecodeReaderBytesBuilder::new().utf8_passthru(true).strip_bom(true).build(reader);
+        let text = base::text::decoded(reader);
         let mut input = Input::begun(Box::new(terminal_colours::Decoder::new(Box::new(text))))?;
         while input.window().len() < TAR_HEADER && input.fill()? {}
         refuse_other_content(input.window())?;
