@@ -171,7 +171,7 @@ pub(crate) fn tell_failure(context: &Context, failure: Failure) -> Exit {
     let mut outcome = Outcome::default();
     outcome.lead_with(Check::failed(&command, &command, &failure));
     let is_json = args::requested_format(&context.command).is_json();
-    if !is_json || print_json(&output::json::failure(&failure), &outcome).is_err() {
+    if !is_json || print_json(&output::json::FailureReport::of(&failure), &outcome).is_err() {
         output::diagnose(&failure);
     }
     match args::requested_file(&context.command, "--junit").map(|path| write_junit(&path, &outcome))

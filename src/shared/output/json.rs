@@ -2,7 +2,6 @@
 
 use registry::SCHEMA;
 use serde::{Serialize, Serializer};
-use serde_json::{Value, json};
 
 use crate::shared::runtime::error::{Failure, Kind};
 
@@ -22,23 +21,33 @@ pub fn text(value: &impl Serialize) -> Result<String, Failure> {
         .map_err(|error| Failure::new(Kind::Internal, format!("the report is not JSON: {error}")))
 }
 
-/// The reason why there is no result.
-#[derive(Serialize)]
-struct ErrorJson<'a> {
+/// The reason why there is no result: the field `error` of a report.
+#[derive(Clone, Serialize)]
+pub(crate) struct ErrorReport {
     kind: &'static str,
-    message: &'a str,
-    hint: Option<&'a str>,
+    message: String,
+    hint: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     cause: Option<adapter::Cause>,
 }
 
-/// Returns the field `error` of a report.
-pub(crate) fn error(failure: &Failure) -> Value {
-    let Failure { kind, message, hint, cause } = failure;
-    json!(ErrorJson { kind: kind.name(), message, hint: hint.as_deref(), cause: *cause })
+impl ErrorReport {
+    pub(crate) fn of(failure: &Failure) -> ErrorReport {
+        let Failure { kind, message, hint, cause } = failure;
+        let (message, hint) = (message.clone(), hint.clone());
+        ErrorReport { kind: kind.name(), message, hint, cause: *cause }
+    }
 }
 
-/// Returns the report of a command that has ended without a verdict.
-pub(crate) fn failure(failure: &Failure) -> Value {
-    json!({ "schema": SCHEMA, "error": error(failure) })
+/// The report of a command that has ended without a verdict.
+#[derive(Serialize)]
+pub(crate) struct FailureReport {
+    schema: u32,
+    error: ErrorReport,
+}
+
+impl FailureReport {
+    pub(crate) fn of(failure: &Failure) -> FailureReport {
+        FailureReport { schema: SCHEMA, error: ErrorReport::of(failure) }
+    }
 }

@@ -9,7 +9,7 @@ use super::report::{HistoryReport, LeftOut, LogsReport, SeveralReport, Validatio
 use super::section::{SUITE, Section, joined};
 use super::server_logs::ServerLogs;
 use crate::shared::output::formatting::{BOLD, counted, paragraph, thousands, width};
-use crate::shared::output::json::error;
+use crate::shared::output::json::ErrorReport;
 use crate::shared::output::outcome::{Check, Outcome};
 use crate::shared::output::style::one_line;
 use crate::shared::runtime::error::{Exit, Failure};
@@ -78,7 +78,7 @@ impl Validation {
         outcome.not_checked.extend(logs.unchecked_fields());
         let worst = self.judged().min_by_key(|one| Reverse(one.outcome.exit()));
         let report = LogsReport {
-            error: self.errors.first().map(error),
+            error: self.errors.first().map(ErrorReport::of),
             ..logs.report(outcome.exit(), worst.and_then(|one| one.report.clone()))
         };
         (outcome, ValidationReport::WithLogs(report))
@@ -101,7 +101,7 @@ impl Validation {
         let report = SeveralReport {
             worst: self.worst(),
             recordings: self.judged().filter_map(|one| one.report.clone()).collect(),
-            errors: self.errors.iter().map(error).collect(),
+            errors: self.errors.iter().map(ErrorReport::of).collect(),
             left_out: self.left_out.clone(),
             unread,
         };

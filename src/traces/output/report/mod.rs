@@ -10,8 +10,8 @@ use std::sync::Arc;
 
 use diagnosis::ClusterReport;
 use serde::{Serialize, Serializer};
-use serde_json::Value;
 
+use crate::shared::output::json::ErrorReport;
 use crate::shared::runtime::error::Exit;
 
 pub(crate) use self::history::{
@@ -73,7 +73,7 @@ pub(crate) struct SeveralReport {
     pub(super) worst: Option<HistoryReport>,
     pub(super) recordings: Vec<HistoryReport>,
     /// The files that could not be checked, each in the form that all commands have for an error.
-    pub(super) errors: Vec<Value>,
+    pub(super) errors: Vec<ErrorReport>,
     pub(super) left_out: Vec<LeftOut>,
     /// The histories that a limit has kept from being read to their end.
     pub(super) unread: Vec<LeftOut>,
@@ -98,7 +98,7 @@ pub(crate) struct LogsReport {
     pub(super) peak_memory_bytes: u64,
     /// The first file that could not be checked.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub(super) error: Option<Value>,
+    pub(super) error: Option<ErrorReport>,
 }
 
 fn as_list<S: Serializer>(
