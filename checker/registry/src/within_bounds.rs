@@ -1,7 +1,7 @@
 //! Finds ordinary bounds for a path of a search with unbounded faults.
 
 use checker::search::{Path, guarded};
-use checker::system::Environment;
+use checker::system::{Environment, Spent};
 
 use crate::bounds::{PURGE, UNBOUNDED_FAULTS};
 use crate::instance::Instance;
@@ -39,7 +39,7 @@ pub fn within_bounds(
         |bound: &str| bounds.iter().find(|(name, _)| *name == bound).map(|(_, value)| value.number);
     // Goes backwards, so that `crashes` decides if the same bound sets the restarts.
     for limit in lifted.iter().rev() {
-        let excess = excess(plain.environment(), path.last(), limit)?;
+        let excess = excess(plain.environment(), path.last().spent.as_ref()?, limit)?;
         if excess > 0 {
             let bound = [*limit]
                 .into_iter()
@@ -63,16 +63,16 @@ pub fn within_bounds(
     })
 }
 
-/// Returns by how many events a state exceeds a limit.
-fn excess(environment: &Environment, state: &StateView, limit: &str) -> Option<u64> {
+/// Returns by how many events a run has exceeded a limit.
+fn excess(environment: &Environment, spent: &Spent, limit: &str) -> Option<u64> {
     let (spent, allowed) = match limit {
-        "crashes" => (&state.spent[limit], environment.crashes),
-        "restarts" => (&state.spent[limit], environment.restarts),
-        "duplicates" => (&state.spent[limit], environment.duplicates),
+        "crashes" => (spent.crashes, environment.crashes),
+        "restarts" => (spent.restarts, environment.restarts),
+        "duplicates" => (spent.duplicates, environment.duplicates),
         timer => {
             let index = environment.timers.iter().position(|(name, _)| *name == timer)?;
-            (&state.spent["timers"][index], environment.timers[index].1)
+            (*spent.timers.get(index)?, environment.timers[index].1)
         }
     };
-    Some(spent.as_u64()?.saturating_sub(allowed.into()))
+    Some(spent.saturating_sub(allowed).into())
 }

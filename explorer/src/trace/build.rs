@@ -6,13 +6,12 @@ use std::time::Duration;
 use checker::fingerprint::Fingerprint;
 use checker::search::liveness::GoalInfo;
 use registry::{
-    Instance, LoopView, Possible, PropertyInfo, SentView, StateView, Walk, network_of_event,
-    step_number,
+    Instance, LoopView, Possible, PropertyInfo, SentView, Walk, network_of_event, step_number,
 };
 use serde_json::Value;
 
 use super::messages::{MessageEffects, Traffic};
-use super::states::{Judged, Votes, advance, kind_of_view, state};
+use super::states::{Judged, LatestState, kind_of_picture};
 use super::{Bounds, FinalLoop, Initial, KEYFRAME, Next, SeededBugView, Step, Trace};
 use crate::instance_description::property;
 use crate::view_helpers::is_shown;
@@ -174,8 +173,8 @@ pub(super) struct Builder {
     /// the state.
     satisfied: Vec<Arc<[bool]>>,
     initial: Value,
-    current: Value,
-    votes: Votes,
+    latest: LatestState,
+    picture: &'static str,
     first_fingerprint: String,
     actors: Vec<String>,
     /// For each actor, the index of the latest step in which it took part; `None` if there was no such step.
@@ -188,9 +187,7 @@ impl Builder {
         let view = walk.state();
         let actors: Vec<_> = view.actors.iter().map(|actor| actor.name.clone()).collect();
         let mut traffic = Traffic::new(actors.clone());
-        let mut initial = state(&view, walk.table(), traffic.begin(&view.network));
-        let mut votes = Votes::default();
-        votes.remember(&view, &mut initial);
+        let latest = LatestState::new(&view, walk.table(), traffic.begin(&view.network));
         let properties = instance.properties();
         let mut builder = Builder {
             path: Vec::new(),
@@ -201,9 +198,9 @@ impl Builder {
             traffic,
             judged: properties.iter().map(Judged::new).collect(),
             satisfied: Vec::new(),
-            current: initial.clone(),
-            initial,
-            votes,
+            initial: latest.whole(),
+            latest,
+            picture: kind_of_picture(&view),
             first_fingerprint: hex(walk.fingerprint()),
             last: vec![None; actors.len() + 1],
             actors,
@@ -240,14 +237,12 @@ impl Builder {
     pub(super) fn step(&mut self, action: Action, sent: &[SentView], walk: &Walk<'_>) {
         let index = self.path.len();
         self.path.push(Arc::new(action.clone()));
-        let view: StateView = walk.state();
         let effects = self.traffic.step(index, &action, sent, &walk.vanished());
         let lane = self.traffic.lane(&action.actor);
         let causes = self.causes(index, lane, &effects);
-        let (patch, changed) =
-            advance(&mut self.current, (&view, walk.table()), effects.network, &mut self.votes);
+        let (patch, changed) = self.latest.advance(walk.state(), walk.table(), effects.network);
         if (index + 1).is_multiple_of(KEYFRAME) {
-            self.keyframes.insert(index + 1, self.current.clone());
+            self.keyframes.insert(index + 1, self.latest.whole());
         }
         if let Some(next) = self.next.as_mut().and_then(|next| next.get_mut(index)) {
             next.iter_mut().for_each(|next| next.is_taken = next.action.is_same(&action));
@@ -319,7 +314,7 @@ impl Builder {
         let witness = property.filter(|_| shown.is_some());
         let witness =
             witness.and_then(|property| request.instance.witness(property.name, request.actions));
-        let view = kind_of_view(&self.initial);
+        let view = self.picture.to_owned();
         Trace {
             schema: SCHEMA,
             handle: None,

@@ -120,6 +120,5 @@ fn execute(
 fn state(handlers: Handlers<'_>, stepped: &Stepped) -> StateView {
     let actors =
         (0..handlers.names().len()).map(|actor| handlers.actor_view(&stepped.state, actor));
-    let (history, spent) = (Value::Null, Value::Null);
-    StateView { actors: actors.collect(), network: Vec::new(), history, spent, view: None }
+    StateView::of_actors(actors.collect())
 }

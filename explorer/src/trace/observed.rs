@@ -8,7 +8,7 @@ use serde::Serialize;
 use serde_json::Value;
 
 use super::messages::Traffic;
-use super::states::{Votes, advance, kind_of_view, state};
+use super::states::{LatestState, kind_of_picture};
 use super::{Bounds, Initial, KEYFRAME, Step, Trace};
 use crate::{SCHEMA, Subject};
 
@@ -102,9 +102,9 @@ pub(super) fn of_steps(
     observed: Vec<ObservedStep>,
 ) -> Trace {
     let names: Vec<_> = run.initial.actors.iter().map(|actor| actor.name.clone()).collect();
-    let (mut traffic, mut votes) = (Traffic::new(names.clone()), Votes::default());
-    let initial = state(&run.initial, None, traffic.begin(network));
-    let (mut current, mut steps, mut keyframes) = (initial.clone(), Vec::new(), BTreeMap::new());
+    let mut traffic = Traffic::new(names.clone());
+    let mut current = LatestState::new(&run.initial, None, traffic.begin(network));
+    let (initial, mut steps, mut keyframes) = (current.whole(), Vec::new(), BTreeMap::new());
     let mut latest = vec![None; names.len() + 1];
     for (index, ObservedStep { event, sent, vanished, after }) in observed.into_iter().enumerate() {
         let sent =
@@ -113,9 +113,9 @@ pub(super) fn of_steps(
             (traffic.step(index, &event, &sent, &vanished), traffic.lane(&event.actor));
         let sending =
             effects.consumes.and_then(|id| usize::try_from(traffic.messages[id].sent).ok());
-        let (patch, changed) = advance(&mut current, (&after, None), effects.network, &mut votes);
+        let (patch, changed) = current.advance(after, None, effects.network);
         if (index + 1).is_multiple_of(KEYFRAME) {
-            keyframes.insert(index + 1, current.clone());
+            keyframes.insert(index + 1, current.whole());
         }
         steps.push(Step {
             lane: (lane < names.len()).then_some(lane),
@@ -151,7 +151,7 @@ pub(super) fn of_steps(
         minimised: false,
         minimal: None,
         lanes: traffic.lanes(),
-        view: kind_of_view(&initial),
+        view: kind_of_picture(&run.initial).to_owned(),
         initial: Initial { state: initial, observed: Some(observed), ..Initial::default() },
         fingerprint: String::new(),
         steps,

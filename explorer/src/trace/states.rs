@@ -67,12 +67,12 @@ pub(crate) fn state(view: &StateView, table: Option<Table>, network: Vec<Value>)
 /// An acceptor stores only its latest vote, but the evidence that a value was chosen may be in earlier
 /// votes.
 #[derive(Clone, Default)]
-pub(super) struct Votes(BTreeMap<(String, usize), Vec<String>>);
+struct Votes(BTreeMap<(String, usize), Vec<String>>);
 
 impl Votes {
     /// Stores the votes that `view` contains. Then adds to `state`, which is its JSON, the earlier votes that an acceptor no
     /// longer stores. The page reads them as `overwritten`.
-    pub(super) fn remember(&mut self, view: &StateView, state: &mut Value) {
+    fn remember(&mut self, view: &StateView, state: &mut Value) {
         let Some(Picture::Ballots { rows, .. }) = &view.view else { return };
         for (index, row) in rows.iter().enumerate() {
             for (column, cell) in row.cells.iter().enumerate() {
@@ -92,50 +92,68 @@ impl Votes {
     }
 }
 
-/// Replaces `current` by the next state. Returns the difference as a patch, and the indices of the actors that differ.
-///
-/// The differences between the messages in flight come from `changes`. A generic comparison of the two lists
-/// would only compare positions, and could not follow a message that moves to another position.
-pub(super) fn advance(
-    current: &mut Value,
-    (after, table): (&StateView, Option<Table>),
-    changes: NetworkChanges,
-    votes: &mut Votes,
-) -> (Patch, Vec<usize>) {
-    let network = current["network"].take();
-    let mut next = state(after, table, Vec::new());
-    votes.remember(after, &mut next);
-    current["network"] = json!([]);
-    let mut patch = json_patch::diff(current, &next);
-    let mut network = match network {
-        Value::Array(entries) => entries,
-        _ => Vec::new(),
-    };
-    for place in changes.removed {
-        network.remove(place);
-        let path = PointerBuf::from_tokens(["network", &place.to_string()]);
-        patch.0.push(PatchOperation::Remove(RemoveOperation { path }));
-    }
-    for entry in changes.added {
-        network.push(entry.clone());
-        let path = PointerBuf::from_tokens(["network", "-"]);
-        patch.0.push(PatchOperation::Add(AddOperation { path, value: entry }));
-    }
-    let changed = changed(current, &next);
-    *current = next;
-    current["network"] = Value::Array(network);
-    (patch, changed)
+/// The latest state of a path. The page gets the first state whole, and each later one as a patch.
+#[derive(Clone)]
+pub(super) struct LatestState {
+    actors: Vec<ActorView>,
+    /// The messages in flight, as JSON.
+    network: Vec<Value>,
+    /// The JSON of the state, with an empty network.
+    rest: Value,
+    votes: Votes,
 }
 
-fn changed(before: &Value, after: &Value) -> Vec<usize> {
-    let (Some(before), Some(after)) = (before["actors"].as_array(), after["actors"].as_array())
-    else {
-        return Vec::new();
-    };
-    (0..after.len()).filter(|&index| before.get(index) != after.get(index)).collect()
+impl LatestState {
+    /// Begins a path. `network` contains the messages in flight, already as JSON.
+    pub(super) fn new(view: &StateView, table: Option<Table>, network: Vec<Value>) -> LatestState {
+        let (mut rest, mut votes) = (state(view, table, Vec::new()), Votes::default());
+        votes.remember(view, &mut rest);
+        LatestState { actors: view.actors.clone(), network, rest, votes }
+    }
+
+    /// Returns the whole state as JSON.
+    pub(super) fn whole(&self) -> Value {
+        let mut whole = self.rest.clone();
+        whole["network"] = Value::Array(self.network.clone());
+        whole
+    }
+
+    /// Goes on to the next state. Returns the difference as a patch, and the indices of the actors that differ.
+    ///
+    /// The differences between the messages in flight come from `changes`. A generic comparison of the two lists
+    /// would only compare positions, and could not follow a message that moves to another position.
+    pub(super) fn advance(
+        &mut self,
+        after: StateView,
+        table: Option<Table>,
+        changes: NetworkChanges,
+    ) -> (Patch, Vec<usize>) {
+        let mut rest = state(&after, table, Vec::new());
+        self.votes.remember(&after, &mut rest);
+        let mut patch = json_patch::diff(&self.rest, &rest);
+        for place in changes.removed {
+            self.network.remove(place);
+            let path = PointerBuf::from_tokens(["network", &place.to_string()]);
+            patch.0.push(PatchOperation::Remove(RemoveOperation { path }));
+        }
+        for entry in changes.added {
+            self.network.push(entry.clone());
+            let path = PointerBuf::from_tokens(["network", "-"]);
+            patch.0.push(PatchOperation::Add(AddOperation { path, value: entry }));
+        }
+        let differs = |&index: &usize| self.actors.get(index) != after.actors.get(index);
+        let changed = (0..after.actors.len()).filter(differs).collect();
+        (self.actors, self.rest) = (after.actors, rest);
+        (patch, changed)
+    }
 }
 
 /// Returns the kind of the picture that a protocol draws of this state, or `none`.
-pub(super) fn kind_of_view(state: &Value) -> String {
-    state["view"]["kind"].as_str().unwrap_or("none").to_owned()
+pub(super) fn kind_of_picture(state: &StateView) -> &'static str {
+    match state.view {
+        Some(Picture::Logs { .. }) => "logs",
+        Some(Picture::Ballots { .. }) => "ballots",
+        Some(Picture::Epochs { .. }) => "epochs",
+        None => "none",
+    }
 }

@@ -263,14 +263,9 @@ impl<'a> Session<'a> {
 
     /// Describes a run whose last step has differences.
     pub(crate) fn failure(&self, run: &Run) -> Failure {
-        let view = |state: &AnyState| StateView {
-            actors: (0..self.names.len())
-                .map(|actor| self.handlers.actor_view(state, actor))
-                .collect(),
-            network: Vec::new(),
-            history: Value::Null,
-            spent: Value::Null,
-            view: None,
+        let view = |state: &AnyState| {
+            let actors = (0..self.names.len()).map(|actor| self.handlers.actor_view(state, actor));
+            StateView::of_actors(actors.collect())
         };
         let steps =
             run.steps.iter().map(|(event, state)| (self.handlers.event_view(event), view(state)));

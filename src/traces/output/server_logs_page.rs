@@ -211,11 +211,5 @@ fn state(servers: &[String], snapshot: &Snapshot) -> StateView {
         fields: fields.clone().unwrap_or_default(),
     };
     let actors = servers.iter().zip(&snapshot.fields).map(actor).collect();
-    StateView {
-        actors,
-        network: Vec::new(),
-        history: Value::Null,
-        spent: Value::Null,
-        view: Some(snapshot.picture.clone()),
-    }
+    StateView { view: Some(snapshot.picture.clone()), ..StateView::of_actors(actors) }
 }

@@ -6,7 +6,7 @@ use checker::search::Path;
 use checker::search::liveness::{AtRest, FinalNetwork, GoalInfo, Loop, Move, Order};
 use checker::system::{Links, MOST_LINKED};
 use checker::{Limits, Watch};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use crate::systems::derived::ExecutedEvent;
@@ -64,6 +64,25 @@ impl LoopView {
     }
 }
 
+/// The detail of the event that ends the faults: the network that stays, by the names of its actors.
+#[derive(Serialize, Deserialize)]
+struct Ending {
+    links: Vec<[String; 2]>,
+    down: Vec<String>,
+    order: Order,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    one_way: Vec<[String; 2]>,
+}
+
+/// The detail of a later timeout or command.
+#[derive(Serialize, Deserialize)]
+struct Turn {
+    /// The goal whose command the actor takes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    property: Option<String>,
+    order: Order,
+}
+
 /// The part of a path from the end of its faults on.
 #[derive(Clone)]
 pub(crate) struct AfterFaults {
@@ -83,32 +102,29 @@ impl AfterFaults {
         order: Order,
     ) -> EventView {
         let names = system.names();
-        let named = |(one, other): (usize, usize)| [&names[one], &names[other]];
-        let links: Vec<_> = network.links.pairs().map(named).collect();
-        let one_way: Vec<_> = network.links.one_way().map(named).collect();
-        let down: Vec<_> = (0..names.len())
-            .filter(|at| network.down >> at & 1 == 1)
-            .map(|at| &names[at])
-            .collect();
+        let named = |(one, other): (usize, usize)| [names[one].clone(), names[other].clone()];
+        let down = (0..names.len()).filter(|at| network.down >> at & 1 == 1);
+        let ending = Ending {
+            links: network.links.pairs().map(named).collect(),
+            down: down.map(|at| names[at].clone()).collect(),
+            order,
+            one_way: network.links.one_way().map(named).collect(),
+        };
         let label = format!("the faults end: {}", describe(network.links, network.down, &names));
-        let mut detail = json!({ "links": links, "down": down, "order": order_name(order) });
-        if !one_way.is_empty() {
-            detail["one_way"] = json!(one_way);
-        }
-        view(NETWORK, "network", detail, label)
+        view(NETWORK, "network", json!(ending), label)
     }
 
     /// Returns a later event, without a label.
     pub(crate) fn event(system: &dyn UntypedSystem, event: Move) -> Option<EventView> {
-        let (kind, actor, detail) = match event {
-            Move::Timeout(actor, order) => (TIMEOUT, actor, json!({ "order": order_name(order) })),
+        let (kind, actor, turn) = match event {
+            Move::Timeout(actor, order) => (TIMEOUT, actor, Turn { property: None, order }),
             Move::Command(actor, goal, order) => {
-                let property = system.lasting()?.goals().get(goal)?.name;
-                (COMMAND, actor, json!({ "property": property, "order": order_name(order) }))
+                let property = Some(system.lasting()?.goals().get(goal)?.name.to_owned());
+                (COMMAND, actor, Turn { property, order })
             }
             _ => return None,
         };
-        Some(view(kind, system.names().get(actor)?, detail, String::new()))
+        Some(view(kind, system.names().get(actor)?, json!(turn), String::new()))
     }
 
     /// Ends the faults in a state, by the step with this index. Returns `None` if `wanted` is no such event.
@@ -117,19 +133,17 @@ impl AfterFaults {
         (before, index): (&AnyState, usize),
         wanted: &EventView,
     ) -> Option<(AfterFaults, ExecutedEvent)> {
-        let (detail, names) =
-            (wanted.detail.as_ref().filter(|_| wanted.kind == NETWORK)?, system.names());
-        let actor = |name: &Value| names.iter().take(MOST_LINKED).position(|known| name == known);
-        let pairs = |list: &Value| -> Option<Vec<_>> {
-            list.as_array()?.iter().map(|pair| actor(&pair[0]).zip(actor(&pair[1]))).collect()
+        let detail = wanted.detail.as_ref().filter(|_| wanted.kind == NETWORK)?;
+        let Ending { links, down, order, one_way } = Ending::deserialize(detail).ok()?;
+        let names = system.names();
+        let actor = |name: &String| names.iter().take(MOST_LINKED).position(|known| name == known);
+        let pairs = |list: &[[String; 2]]| -> Option<Vec<_>> {
+            list.iter().map(|[one, other]| actor(one).zip(actor(other))).collect()
         };
-        let one_way = detail.get("one_way").map_or(Some(Vec::new()), pairs)?;
-        let links = Links::of(pairs(&detail["links"])?).with_one_way(one_way);
-        let down = detail["down"]
-            .as_array()?
-            .iter()
-            .try_fold(0, |down, name| Some(down | 1 << actor(name)?))?;
-        let (network, order) = (FinalNetwork { links, down }, order(detail)?);
+        let network = FinalNetwork {
+            links: Links::of(pairs(&links)?).with_one_way(pairs(&one_way)?),
+            down: down.iter().try_fold(0, |down, name| Some(down | 1 << actor(name)?))?,
+        };
         let after = AfterFaults {
             before: before.clone(),
             index,
@@ -146,12 +160,14 @@ impl AfterFaults {
         system: &dyn UntypedSystem,
         wanted: &EventView,
     ) -> Option<(AfterFaults, ExecutedEvent)> {
-        let (lasting, detail) = (system.lasting()?, wanted.detail.as_ref()?);
+        let lasting = system.lasting()?;
+        let Turn { property, order } = Turn::deserialize(wanted.detail.as_ref()?).ok()?;
         let actor = system.names().iter().position(|name| *name == wanted.actor)?;
-        let goal = || lasting.goals().iter().position(|goal| detail["property"] == goal.name);
+        let goal =
+            || lasting.goals().iter().position(|goal| property.as_deref() == Some(goal.name));
         let event = match &*wanted.kind {
-            TIMEOUT => Move::Timeout(actor, order(detail)?),
-            COMMAND => Move::Command(actor, goal()?, order(detail)?),
+            TIMEOUT => Move::Timeout(actor, order),
+            COMMAND => Move::Command(actor, goal()?, order),
             _ => return None,
         };
         let mut after = self.clone();
@@ -259,16 +275,6 @@ fn view(kind: &str, actor: &str, detail: Value, label: String) -> EventView {
         answers: Vec::new(),
         label,
     }
-}
-
-fn order_name(order: Order) -> &'static str {
-    if order == Order::Forwards { "forwards" } else { "backwards" }
-}
-
-fn order(detail: &Value) -> Option<Order> {
-    [Order::Forwards, Order::Backwards]
-        .into_iter()
-        .find(|order| detail["order"] == order_name(*order))
 }
 
 /// Says which steps repeat at the end of a path with `end` steps.

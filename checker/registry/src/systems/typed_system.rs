@@ -282,7 +282,7 @@ impl<D: Describe> UntypedSystem for TypedSystem<D> {
             actors: Vec::new(),
             network: Vec::new(),
             history: json(&*typed.aux),
-            spent: json(&typed.spent),
+            spent: Some(typed.spent.clone()),
             view: self.description.view(self.protocol(), typed),
         }
     }

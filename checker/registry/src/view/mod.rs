@@ -5,6 +5,7 @@ pub(crate) mod default_texts;
 pub(crate) mod picture;
 pub(crate) mod table;
 
+use checker::system::Spent;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -139,11 +140,18 @@ pub struct StateView {
     pub network: Vec<MessageView>,
     /// Auxiliary history: facts about the past that the protocol records for its properties.
     pub history: Value,
-    /// For each bound on faults, timers and commands, how much of it is used up.
-    pub spent: Value,
+    /// For each bound on faults, timers and commands, how much of it is used up; null in a state without bounds.
+    pub spent: Option<Spent>,
     /// Picture of the state in the protocol's own form; see [`Describe::view`](super::Describe::view).
     #[serde(skip)]
     pub view: Option<Picture>,
+}
+
+impl StateView {
+    /// Returns a state of which only the actors are known.
+    pub fn of_actors(actors: Vec<ActorView>) -> StateView {
+        StateView { actors, network: Vec::new(), history: Value::Null, spent: None, view: None }
+    }
 }
 
 /// Explanation that names the actors that violate an `always` property, or reach a `sometimes` property, at

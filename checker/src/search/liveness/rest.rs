@@ -3,13 +3,16 @@
 
 use std::collections::VecDeque;
 
+use serde::{Deserialize, Serialize};
+
 use super::handlers::{Handlers, Input, Message, Row, Timer, Timers, Undecided};
 use super::untyped_actors::Actors;
 use crate::search::common::untyped_values::Part;
 use crate::system::{Links, MOST_LINKED, Pace, Quiesce, Restless};
 
 /// Order of the events within a rest.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
 #[non_exhaustive]
 pub enum Order {
     /// Actors take turns from the first to the last, and messages arrive as they were sent.
