@@ -38,8 +38,8 @@ def adapter(library: str, version: str, is_quick: bool) -> Command:
     if library == "hashicorp/raft":
         return [run("hashicorp/build", version, "--overlay").strip(), "-test.run=TestVariant"]
     if library == "TiKV's raft" and is_quick:
-        run("cargo", "test", "--no-run", "--quiet", "--locked", "--manifest-path", ROOT / "Cargo.toml")
-        return [TARGET / "debug/examples/tikv"]
+        run("cargo", "test", "--no-run", "--quiet", "--locked", "--release")
+        return [TARGET / "release/examples/tikv"]
     if library == "TiKV's raft":
         run("cargo", "rustc", "--quiet", "--locked", "--release", "--example", "tikv", "--", "-C", "opt-level=2")
         return [TARGET / "release/examples/tikv"]
