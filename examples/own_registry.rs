@@ -1,8 +1,8 @@
 //! A crate that describes a protocol of its own, lists it, and gets the whole command line for it.
 //!
 //! ```text
-//! cargo run --example own_registry -- check lease
-//! cargo run --example own_registry -- check lease --bug holder-not-saved
+//! cargo run --release --example own_registry -- check lease
+//! cargo run --release --example own_registry -- check lease --bug holder-not-saved
 //! ```
 //!
 //! The protocol is a lock that a server leases to clients. A client asks, the server grants the lock to one

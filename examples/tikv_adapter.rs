@@ -1,9 +1,9 @@
 //! Connects TiKV's library `raft` to `quorate drive`:
 //!
 //! ```sh
-//! cargo build --example tikv_adapter
+//! cargo build --release --example tikv_adapter
 //! quorate drive raft --scope small --set blank=1 --allow examples/tikv_allowed.txt \
-//!     -- target/debug/examples/tikv_adapter
+//!     -- target/release/examples/tikv_adapter
 //! ```
 //!
 //! An argument plants a mistake in the code around the library. With `forgets-vote`, it writes no vote to the disk.

@@ -10,7 +10,7 @@ const FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/first_levels.txt");
 
 const HEADER: &str = "\
 # Counts of the larger scopes up to a depth. If changed numbers are right, update them:
-#   UPDATE=1 cargo test --test models first_levels -- --ignored
+#   UPDATE=1 cargo test --release --test models first_levels -- --ignored
 
 # protocol         scope                    depth distinct generated
 ";

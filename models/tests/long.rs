@@ -1,7 +1,7 @@
 //! Tests of the contract with searches that take too long for every `cargo test`. Run them with
 //!
 //! ```sh
-//! cargo test --test models long -- --ignored --skip the_large
+//! cargo test --release --test models long -- --ignored --skip the_large
 //! ```
 //!
 //! Leave out `--skip the_large` to test the large scopes as well, which need some gigabytes of memory.

@@ -5,7 +5,7 @@
 //! directory of its own, in which commands can leave files for later commands.
 //!
 //! Times, rates and memory differ from run to run, so they are replaced by fixed words. `UPDATE=1 cargo test
-//! --test quorate transcripts -- --include-ignored` rewrites the files.
+//! --release --test quorate transcripts -- --include-ignored` rewrites the files.
 
 #![cfg(unix)]
 

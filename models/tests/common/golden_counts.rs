@@ -159,8 +159,8 @@ fn header(protocol: &str) -> String {
          # A changed number means that the model or an engine behaves differently than before.\n\
          # If the new numbers are right, run these two commands. The first updates the lines with up to {}\n\
          # distinct states, and the second updates the others:\n\
-         #   UPDATE=1 cargo test --test models contract -- --include-ignored\n\
-         #   UPDATE=1 cargo test --test models long -- --ignored --skip the_large\n\
+         #   UPDATE=1 cargo test --release --test models contract -- --include-ignored\n\
+         #   UPDATE=1 cargo test --release --test models long -- --ignored --skip the_large\n\
          # To update the scope `large`, too, leave out `--skip the_large`. This takes some minutes more.\n",
         grouped(FAST)
     )

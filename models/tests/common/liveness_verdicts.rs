@@ -51,7 +51,7 @@ pub fn word(outlook: &Outlook) -> String {
 pub fn table(protocol: &'static dyn Listed, max_distance: u8, watch: &Watch) -> String {
     let mut text = format!(
         "# Liveness of `{}`: for each goal, the highest number of rounds, or `luck`, or `never`.\n\
-         # If a changed verdict is right, run: UPDATE=1 cargo test --test models liveness -- --include-ignored\n",
+         # If a change is right, run: UPDATE=1 cargo test --release --test models liveness -- --include-ignored\n",
         protocol.name()
     );
     for variant in protocol.variants() {
