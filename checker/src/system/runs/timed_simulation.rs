@@ -136,7 +136,7 @@ where
         let mut out = Out::new();
         let state = self.actors[index].on_start(actor, &self.nodes[index].storage, &mut out);
         self.nodes[index].state = Some(state);
-        self.obey(actor, out);
+        self.apply_outputs(actor, out);
     }
 
     /// Executes the next message or timer, and advances the simulated time to it. Skips cancelled
@@ -182,11 +182,12 @@ where
             }
         }
         self.nodes[index].state = Some(state.into_owned());
-        self.obey(to, out);
+        self.apply_outputs(to, out);
         true
     }
 
-    fn obey(&mut self, actor: Id, out: Out<A>) {
+    /// Does what a handler has asked for: sends, saves, timers and random choices.
+    fn apply_outputs(&mut self, actor: Id, out: Out<A>) {
         let index = usize::from(actor);
         for command in out {
             match command {
@@ -214,7 +215,7 @@ where
                         let (mut state, mut out) = (Cow::Owned(state), Out::new());
                         self.actors[index].on_random(actor, &mut state, value, &mut out);
                         self.nodes[index].state = Some(state.into_owned());
-                        self.obey(actor, out);
+                        self.apply_outputs(actor, out);
                     }
                 }
             }
