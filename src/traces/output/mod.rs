@@ -27,8 +27,8 @@ pub(crate) use recording::Recording;
 pub(crate) use remarks::mostly_refused;
 pub(crate) use remarks::{NilReads, OtherConventions, Remarks, Undone};
 #[cfg(feature = "record")]
-pub(crate) use report::{Evidence, ValidationReport};
-pub(crate) use report::{LeftOut, witness};
+pub(crate) use report::Evidence;
+pub(crate) use report::{LeftOut, ValidationReport, witness};
 pub(crate) use section::{Section, why_stopped};
 pub(crate) use server_logs::ServerLogs;
 pub(crate) use server_logs_page::page;
