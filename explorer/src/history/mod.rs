@@ -42,7 +42,7 @@ pub struct Words {
 /// A judged recording, as a page shows it.
 #[derive(Clone, Debug, Serialize)]
 pub struct HistoryPage {
-    /// Version of this JSON: [`SCHEMA`].
+    /// Version of this JSON: [`crate::SCHEMA`].
     pub schema: u32,
     /// Identifier of the whole recording on the server, by which a page requests further operations;
     /// `None` if no server holds the recording.

@@ -43,7 +43,7 @@ impl Entry {
 }
 
 /// Hashes an entry without `members` as if the field did not exist. Therefore states without membership
-/// changes have the same fingerprints as before the field was added, as with [`Optional`]. If an entry has
+/// changes have the same fingerprints as before the field was added, as with `Optional`. If an entry has
 /// `members`, a number that no command has is hashed in place of the command, so that two different logs are
 /// never hashed as the same bytes.
 impl Hash for Entry {

@@ -144,7 +144,7 @@ impl<'a> Budget<'a> {
         }
     }
 
-    /// Counts `steps`, and checks the limits. Engines call this about once in [`STEPS_BETWEEN_CHECKS`] steps,
+    /// Counts `steps`, and checks the limits. Engines call this about once in `STEPS_BETWEEN_CHECKS` steps,
     /// and stop if it returns an error.
     pub fn spend(&self, steps: u64) -> Result<(), Reason> {
         let spent = self.shared.steps.fetch_add(steps, Relaxed) + steps;
