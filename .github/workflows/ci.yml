@@ -16,7 +16,7 @@ jobs:
     timeout-minutes: ${{ github.event_name == 'schedule' && 360 || 90 }}
     container:
       # The scripts install Debian's packages.
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       # Tests mount a tmpfs, attach strace to servers, and wait until killed servers are reaped. Chromium needs shared
       # memory. All steps run as root.
       options: --privileged --init --shm-size 2g
@@ -25,13 +25,16 @@ jobs:
       - name: Install what the scripts expect
         run: |
           apt-get update -qq
-          apt-get install -y -qq --no-install-recommends npm python3-venv
+          apt-get install -y -qq --no-install-recommends python3-venv
           rustup component add clippy rustfmt
           git config --global --add safe.directory '*'
       - uses: actions/checkout@v4
         with:
           # `.ci/lint` and the tests of the released manual compare with an earlier commit.
           fetch-depth: 0
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 26
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

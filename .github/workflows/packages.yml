@@ -16,7 +16,7 @@ jobs:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 60
     # The packages need a C library that is at least as new as that of this image.
-    container: rust:1.95-bookworm
+    container: rust:1.100-bookworm
     steps:
       - name: Install what the scripts expect
         run: |

@@ -31,7 +31,7 @@ fn take_column<const N: usize, T>(
 ) -> Vec<T> {
     let (column, rest) = bytes.split_at(count * N);
     *bytes = rest;
-    column.chunks_exact(N).map(|one| read(one.try_into().expect("so many"))).collect()
+    column.as_chunks::<N>().0.iter().map(|one| read(*one)).collect()
 }
 
 #[test]

@@ -121,7 +121,7 @@ struct Fickle {
 impl Fickle {
     fn has_changed(&self, place: Place) -> bool {
         let less = |left: u32| left.checked_sub(1);
-        self.changes == place && self.patience.fetch_update(Relaxed, Relaxed, less).is_err()
+        self.changes == place && self.patience.try_update(Relaxed, Relaxed, less).is_err()
     }
 }
 

@@ -123,7 +123,7 @@ fn broken_rule(lines: &[Value], changed: &Value) -> Option<&'static str> {
             .and_then(|(_, fields)| fields["entries"].as_array())
             .into_iter()
             .flatten();
-        let applied = Some(&line["value"]).filter(|_| line["event"] == "apply");
+        let applied = (line["event"] == "apply").then_some(&line["value"]);
         for entry in sent.chain(applied).filter(|entry| entry.get("command").is_some()) {
             let place = (number(entry, "index"), number(entry, "term"));
             if *commands.entry(place).or_insert(&entry["command"]) != &entry["command"] {

@@ -70,7 +70,7 @@ struct Judge<'a, M: Subject> {
     settings: &'a Settings<'a>,
     nodes: Vec<Node<M::State>>,
     /// Two states are the same if their fingerprints are, and `==` agrees.
-    known: FxHashMap<Fingerprint, SmallVec<[u32; 1]>>,
+    known: FxHashMap<Fingerprint, SmallVec<u32, 1>>,
     /// The first bound that has ended a path before the condition was satisfied, in words.
     bound: Option<&'static str>,
 }

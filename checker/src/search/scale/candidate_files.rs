@@ -102,7 +102,7 @@ impl<'a> CandidateFiles<'a> {
             *next += 1;
         }
         let mut entries = batch.entries.as_bytes();
-        for (owner, sizes) in sizes.chunks_exact(PARTS).enumerate() {
+        for (owner, sizes) in sizes.as_chunks::<PARTS>().0.iter().enumerate() {
             let own;
             (own, entries) =
                 entries.split_at(sizes.iter().sum::<u32>() as usize * size_of::<Entry>());

@@ -202,6 +202,6 @@ fn import(
     }
 }
 
-fn unreadable(_: postcard::Error) -> Halt {
+fn unreadable<E>(_: E) -> Halt {
     Halt::OtherModel("another version of the program has written it".to_owned())
 }

@@ -36,7 +36,7 @@ pub(super) struct Exchange<'a> {
 }
 
 pub(super) fn encoded(value: &impl Serialize) -> Vec<u8> {
-    postcard::to_allocvec(value).expect("numbers, texts and lists can be encoded")
+    postcard::to_vec(value).expect("numbers, texts and lists can be encoded")
 }
 
 impl<'a> Exchange<'a> {

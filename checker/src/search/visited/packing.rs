@@ -136,7 +136,7 @@ impl Packing {
             }
         }
         let mut shares = Box::new([[0u64; 256]; 8]);
-        for (shares, bits) in shares.iter_mut().zip(of_bits.chunks_exact(8)) {
+        for (shares, bits) in shares.iter_mut().zip(of_bits.as_chunks::<8>().0) {
             for byte in 1..shares.len() {
                 // Adds the share of the byte's lowest set bit to the entry for the byte without this bit,
                 // which has already been computed.

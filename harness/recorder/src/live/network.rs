@@ -64,7 +64,7 @@ impl Network {
             cuts.fetch_add(1, Ordering::Relaxed);
         } else {
             let less = |cuts: u32| Some(cuts.saturating_sub(1));
-            let _ = cuts.fetch_update(Ordering::Relaxed, Ordering::Relaxed, less);
+            let _ = cuts.try_update(Ordering::Relaxed, Ordering::Relaxed, less);
         }
         self.environment.order(&Order::Cut { from, to, is_cut: self.is_cut(from, to) });
     }

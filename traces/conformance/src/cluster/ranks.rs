@@ -6,11 +6,11 @@ use smallvec::SmallVec;
 use crate::cluster::servers::{Server, Servers};
 
 /// The numbers that occur in a step, in ascending order. The number 0 is always among them, with the rank 0.
-pub(crate) struct Ranks(SmallVec<[u64; 24]>);
+pub(crate) struct Ranks(SmallVec<u64, 24>);
 
 impl Ranks {
     pub(crate) fn new() -> Ranks {
-        Ranks(smallvec::smallvec![0])
+        Ranks([0].into())
     }
 
     pub(crate) fn add(&mut self, number: u64) {
@@ -45,7 +45,7 @@ impl Extend<u64> for Ranks {
 pub(crate) const SERVERS_OF_A_STEP: usize = 8;
 
 /// The servers that occur in a step, by their numbers in the model. The server that takes the step has the number 0.
-pub(crate) struct Seats(SmallVec<[Server; 16]>);
+pub(crate) struct Seats(SmallVec<Server, 16>);
 
 impl Seats {
     /// Numbers `me` first, then the `voters`, and then any other server when it is asked for.

@@ -59,8 +59,7 @@ impl Spool {
             self.servers.resize_with(server + 1, Blocks::default);
         }
         let Blocks { written, open } = &mut self.servers[server];
-        *open =
-            postcard::to_extend(&(place, line), std::mem::take(open)).map_err(io::Error::other)?;
+        postcard::to_extend(&(place, line), open).map_err(io::Error::other)?;
         if open.len() >= BLOCK {
             self.file.get_mut().unwrap_or_else(PoisonError::into_inner).write_all(open)?;
             written.push((self.length, open.len()));

@@ -43,7 +43,7 @@ pub(crate) trait Steps {
 }
 
 /// The messages of some steps.
-pub(crate) type Outbox<M> = SmallVec<[M; 2]>;
+pub(crate) type Outbox<M> = SmallVec<M, 2>;
 
 /// The steps with a suspected bug that an explanation needs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]

@@ -108,8 +108,8 @@ pub(super) fn of_election<'a>(
             true => end + DETECTION,
             false => campaign.begin.latest(),
         },
-        suspect: Some(campaign.winner.filter(|_| has_failed).unwrap_or(campaign.candidate))
-            .filter(|_| lacks_peers || is_unexplained),
+        suspect: (lacks_peers || is_unexplained)
+            .then(|| campaign.winner.filter(|_| has_failed).unwrap_or(campaign.candidate)),
         lacks_peers,
     };
     let mut cited = Vec::new();

@@ -6,7 +6,7 @@ use conformance::observed::Id;
 
 /// A few servers, each once.
 #[derive(Clone, Default, PartialEq)]
-pub(super) struct Peers(pub SmallVec<[Id; 4]>);
+pub(super) struct Peers(pub SmallVec<Id, 4>);
 
 impl Peers {
     pub(super) fn add(&mut self, peers: impl IntoIterator<Item = Id>) {

@@ -126,10 +126,7 @@ fn step(
             scanner.advance();
         }
         Some(_) => {
-            let found = match scanner.raw() {
-                Ok(raw) => short(&raw.text()),
-                Err(stop) => return Err(stop),
-            };
+            let found = short(&scanner.raw()?.text());
             return Err(Problem::syntax(format!("a map is expected, not `{found}`"))
                 .at(line)
                 .into());

@@ -69,7 +69,7 @@ impl Worker<'_> {
     /// which is needed only to verify conditions that the user has declared.
     fn shown_by_locals(&self, row: &[Number], locals: &[Number]) -> Set {
         let tables = &self.space.tables;
-        let known = self.space.together.number(SmallVec::from_slice(locals), |locals| {
+        let known = self.space.together.number(SmallVec::from(locals), |locals| {
             let locals: Vec<_> = locals.iter().map(|n| &tables.locals.item(*n).0.1).collect();
             self.compare_declared(self.space.readers.locals, row);
             self.shown(self.space.readers.locals, &Evidence::Locals(&locals))
@@ -80,7 +80,7 @@ impl Worker<'_> {
     /// Evaluates all properties in an initial or a saved state. For others, [`Worker::judge`] evaluates only the
     /// properties that read something that has changed.
     pub(super) fn judge_all(&mut self, row: &[Number]) -> Set {
-        let locals: SmallVec<[Number; 8]> =
+        let locals: SmallVec<Number, 8> =
             (0..self.slots).map(|slot| self.facts(slot, row[slot]) as Number).collect();
         self.judge(row, &locals, (1 << self.slots) - 1, true)
     }

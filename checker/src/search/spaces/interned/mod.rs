@@ -109,7 +109,7 @@ pub(crate) struct Interned<'m> {
     sets: Table<Set, ()>,
     /// Properties that the local states of all actors show together (an `always` violated, a `sometimes` satisfied),
     /// by the component numbers of these states.
-    together: Table<SmallVec<[Number; 8]>, Set>,
+    together: Table<SmallVec<Number, 8>, Set>,
     /// Whether bounds on local states are checked for all actors after each event, and not only for the actor that
     /// acted. This is necessary if an initial state already exceeds one of these bounds, or if a bound covers all
     /// actors together.

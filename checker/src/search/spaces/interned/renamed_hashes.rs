@@ -6,7 +6,7 @@
 
 use prefetch_index::prefetch_index;
 use rustc_hash::FxHashMap;
-use wide::{CmpGt, i16x8};
+use wide::i16x8;
 
 use super::machines::actor_system_interface::Number;
 use super::property_bitsets::members;
@@ -132,7 +132,7 @@ impl<'s> Images<'s> {
             for (lane, top) in tops.iter_mut().enumerate() {
                 *top = (self.hash(form, (first + lane).min(self.order - 1)) >> 112) as i16;
             }
-            self.tops.push(Tops::new(tops));
+            self.tops.push(Tops::from_array(tops));
         }
         let (forms, index) = (&mut self.forms[kind.index()], number as usize);
         forms.resize(forms.len().max(index + 1), None);
@@ -158,7 +158,7 @@ impl<'s> Images<'s> {
         for (word, sums) in self.sums.chunks(64 / LANES).enumerate() {
             let mut near = u64::MAX >> (64 * (word + 1)).saturating_sub(self.order);
             for (index, sum) in sums.iter().enumerate() {
-                let far = (*sum + Tops::splat(carry)).cmp_gt(limit).move_mask();
+                let far = (*sum + Tops::splat(carry)).simd_gt(limit).to_bitmask();
                 near &= !((far as u64) << (index * LANES));
             }
             for bit in members(near) {

@@ -132,7 +132,7 @@ pub(super) struct Round {
     pub(super) history: Number,
 }
 
-pub(super) type Locals = SmallVec<[Number; 8]>;
+pub(super) type Locals = SmallVec<Number, 8>;
 
 /// All data of one search thread. The alignment keeps two threads from sharing a cache line, or a pair of
 /// lines that the processor fetches together.

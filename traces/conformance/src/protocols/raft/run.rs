@@ -186,7 +186,7 @@ impl<'a> Run<'a> {
                 .entries
                 .last()
                 .map_or((prev, envelope.prev_term), |entry| (entry.index, entry.term));
-            goal.has = Some(entry).filter(|_| goal.least_term > self.kernel.belief.entries_term);
+            goal.has = (goal.least_term > self.kernel.belief.entries_term).then_some(entry);
         } else if let Some((_, Message::RequestVote { term, .. })) = goal.says
             && let Some((last, last_term)) = line.shown_log().filter(|_| term == goal.least_term)
         {

@@ -169,8 +169,8 @@ impl Judge for ModelJudge {
         let limits = Limits { time: Some(options.core_time), ..options.limits.clone() };
         let object = self.object(history, Budget::new(&limits, Some(&options.attention.interrupt)));
         let find = |all: &Numbered<'_>| all.core(contradiction, options.core_time, options);
-        Some(self.numbered(&object, Level::Linearizable, find))
-            .filter(|_| object.stopped.get().is_none())
+        let core = self.numbered(&object, Level::Linearizable, find);
+        object.stopped.get().is_none().then_some(core)
     }
 
     fn weaker(&self, _: &History, _: &JudgeOptions<'_>) -> Vec<(Level, Weaker)> {

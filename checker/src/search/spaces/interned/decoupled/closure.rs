@@ -311,7 +311,7 @@ impl<'s> Closer<'s> {
     fn learn_news(&mut self, row: &Row, slot: usize, sent: Number) -> Number {
         let messages = &self.shared.messages;
         let all = messages.get(sent);
-        let news: smallvec::SmallVec<[Number; 8]> =
+        let news: smallvec::SmallVec<Number, 8> =
             all.iter().copied().filter(|message| self.ask(row, slot, *message)).collect();
         let news = match news.len() {
             0 => EMPTY,

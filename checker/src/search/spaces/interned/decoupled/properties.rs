@@ -118,7 +118,7 @@ impl<'s> Judge<'s> {
     fn shown_by_combinations(&mut self, centre: Centre, chosen: &mut Row, sets: &[Number]) -> Set {
         let Shared { space, locals, .. } = self.shared;
         let Some((set, rest)) = sets.split_first() else {
-            return *self.of_states.entry((centre, Row::from_slice(chosen))).or_insert_with(|| {
+            return *self.of_states.entry((centre, chosen.clone())).or_insert_with(|| {
                 let state = space.machine.put_together(Parts {
                     locals: chosen
                         .iter()

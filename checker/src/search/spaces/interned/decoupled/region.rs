@@ -69,7 +69,7 @@ struct Queue {
 
 impl Queue {
     fn push(&mut self, shared: &Shared<'_>, row: Row, origin: Origin) {
-        if self.seen.insert(Row::from_slice(&row)) {
+        if self.seen.insert(Row::from(&row[..])) {
             let sizes = row
                 .iter()
                 .enumerate()
@@ -197,7 +197,7 @@ impl<'s> Explorer<'s> {
                     continue;
                 }
                 let Some(after) = self.successor(visit, &row, made) else { continue };
-                if seen.insert((centre, Row::from_slice(&after))) {
+                if seen.insert((centre, Row::from(&after[..]))) {
                     let place = *places.entry(centre).or_insert_with(|| {
                         visit.departures.push(self.arrivals(centre));
                         visit.departures.len() - 1

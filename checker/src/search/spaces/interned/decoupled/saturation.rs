@@ -1,12 +1,12 @@
 //! Makes a set-state as large as it can be without a choice, and builds its successors.
 
-use smallvec::{SmallVec, smallvec};
+use smallvec::SmallVec;
 
 use super::closure::{Closer, Closure, MOST_STEPS, Move};
 use super::sets::{Row, inbox, members};
 
 /// The closure of each actor.
-pub(super) type Closures = SmallVec<[Closure; 5]>;
+pub(super) type Closures = SmallVec<Closure, 5>;
 
 /// A way in which one set-state follows from another.
 #[derive(Clone, Copy)]
@@ -28,7 +28,7 @@ impl Closer<'_> {
         observe: &mut dyn FnMut(&Row, Change),
     ) -> Closures {
         let slots = row.len() / 2;
-        let mut closures: Closures = smallvec![Closure::default(); slots];
+        let mut closures = Closures::from_iter(std::iter::repeat_n(Closure::default(), slots));
         let mut open: u64 = (1 << slots) - 1;
         let mut taken = 0;
         while open != 0 && self.growing.is_none() {
@@ -71,7 +71,7 @@ impl Closer<'_> {
     /// Returns the row after a move.
     pub(super) fn moved(&mut self, row: &Row, made: Move) -> Row {
         let messages = &self.shared.messages;
-        let mut after = Row::from_slice(row);
+        let mut after = row.clone();
         after[members(made.slot)] = made.targets;
         for &message in messages.get(made.effect.news) {
             let column = inbox(self.shared.space.tables.message_facts(message).to);

@@ -11,7 +11,7 @@ use crate::search::spaces::interned::tables::shared_tables::Tables;
 
 /// A set-state without its [`Centre`]: for each actor, the numbers of two sets, in the columns [`members`] and
 /// [`inbox`].
-pub(super) type Row = SmallVec<[Number; 10]>;
+pub(super) type Row = SmallVec<Number, 10>;
 
 /// Column of the local states that an actor can be in.
 pub(super) fn members(slot: usize) -> usize {
@@ -69,7 +69,7 @@ impl<'s> Sets<'s> {
         self.number_of(&mut elements.into_iter().collect())
     }
 
-    fn number_of(&self, elements: &mut SmallVec<[Number; 64]>) -> Number {
+    fn number_of(&self, elements: &mut SmallVec<Number, 64>) -> Number {
         elements.sort_unstable();
         elements.dedup();
         let describe = |elements: &&[Number]| {

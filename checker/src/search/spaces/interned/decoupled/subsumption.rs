@@ -12,7 +12,7 @@ use crate::search::spaces::interned::verification::renamed_transitions::Item;
 #[derive(Default)]
 pub(super) struct Trie<'s> {
     /// The signature of each branch, apart from it, because most branches are ruled out by this alone.
-    signatures: SmallVec<[u64; 2]>,
+    signatures: SmallVec<u64, 2>,
     branches: Vec<(&'s [Number], Trie<'s>)>,
 }
 
@@ -39,10 +39,7 @@ impl<'s> Trie<'s> {
         let column = |(column, set): (usize, &Number)| {
             (shared.sets(column).facts(*set).signature, shared.sets(column).get(*set))
         };
-        self.covers_rest(
-            &row.iter().enumerate().map(column).collect::<SmallVec<[_; 10]>>(),
-            strictly,
-        )
+        self.covers_rest(&row.iter().enumerate().map(column).collect::<SmallVec<_, 10>>(), strictly)
     }
 
     fn covers_rest(&self, columns: &[(u64, &[Number])], strictly: bool) -> bool {
@@ -68,7 +65,7 @@ impl<'s> Renamer<'s> {
 
     pub(super) fn renamed(&mut self, row: &Row, renaming: usize) -> Row {
         let shared = self.shared;
-        let mut renamed = Row::from_slice(row);
+        let mut renamed = row.clone();
         let Some(symmetry) = shared.space.symmetry.as_ref().filter(|_| renaming != 0) else {
             return renamed;
         };

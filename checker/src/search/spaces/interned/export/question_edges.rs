@@ -20,7 +20,7 @@ use crate::search::visited::Key;
 pub(crate) type Ask<'a> = dyn Fn(&Part, &Part) -> Fingerprint + 'a;
 
 /// Indices of the questions of one event, sorted.
-type Label = SmallVec<[u32; 4]>;
+type Label = SmallVec<u32, 4>;
 
 /// Number of tables over which the visited states are spread. A single table would need three times its memory while
 /// it grows, and exceed a limit on memory by far.
@@ -119,7 +119,7 @@ impl<'s> GraphBuilder<'s> {
     /// interchangeable actors.
     fn key(&mut self, row: &[Number]) -> Key {
         let history = self.worker.slots + 1;
-        let mut row = SmallVec::<[Number; 16]>::from_slice(row);
+        let mut row = SmallVec::<Number, 16>::from(row);
         row[history] = self.initial[history];
         self.worker.key(&row)
     }
@@ -140,8 +140,7 @@ impl<'s> GraphBuilder<'s> {
         for index in 0..self.worker.moves.len() {
             let step = self.worker.moves[index];
             if self.worker.build(step) {
-                let after =
-                    SmallVec::<[Number; 16]>::from_slice(self.worker.row.numbers(row.len()));
+                let after = SmallVec::<Number, 16>::from(self.worker.row.numbers(row.len()));
                 let label = self.label(step, row, &after);
                 visit(self, step, &after, label);
             }
@@ -175,7 +174,7 @@ impl<'s> GraphBuilder<'s> {
         let (first, reached) =
             (space.tables.outcomes.transition(round.trigger), round.peers | 1 << step.slot);
         let local = |slot: usize| space.tables.nodes[slot].content(row[slot])[0];
-        let mut locals: SmallVec<[Number; 8]> = (0..self.worker.slots).map(local).collect();
+        let mut locals: SmallVec<Number, 8> = (0..self.worker.slots).map(local).collect();
         label.extend(self.question(first.before, first.input, false));
         locals[first.slot] = first.after;
         let mut travelling: VecDeque<Number> = first.sent.iter().copied().collect();

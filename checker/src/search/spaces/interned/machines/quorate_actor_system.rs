@@ -163,7 +163,7 @@ impl<P: Protocol> Machine for SystemMachine<'_, P> {
 
     fn beyond_together(&self, locals: &[&Part]) -> Option<&'static str> {
         let states = locals.iter().filter_map(|local| Self::running(local));
-        let states: SmallVec<[_; 8]> = states.map(|running| &running.state).collect();
+        let states: SmallVec<_, 8> = states.map(|running| &running.state).collect();
         self.system.protocol().beyond_together()?(self.system.protocol(), &states)
     }
 

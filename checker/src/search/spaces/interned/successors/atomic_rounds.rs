@@ -168,6 +168,6 @@ impl Interned<'_> {
     /// effect on an actor in the new state.
     fn with_local(&self, slot: usize, node: Number, local: Number) -> Number {
         let messages = &self.tables.nodes[slot].content(node)[1..];
-        self.settled_node(slot, local, Inbox::from_slice(messages))
+        self.settled_node(slot, local, Inbox::from(messages))
     }
 }

@@ -170,14 +170,14 @@ impl Worker<'_> {
     #[cold]
     /// Whether the local states of the actors in [`Worker::row`] exceed a bound. If so, reports the bound as reached.
     pub(crate) fn notes_beyond(&mut self) -> bool {
-        let facts: SmallVec<[u64; 8]> =
+        let facts: SmallVec<u64, 8> =
             (0..self.slots).map(|slot| self.facts(slot, self.row[slot])).collect();
         let (tables, machine) = (&self.space.tables, self.machine);
         let local = |facts: &u64| &tables.locals.item(*facts as Number).0.1;
         let beyond = match facts.iter().find(|facts| *facts & IS_BEYOND != 0) {
             Some(facts) => machine.beyond(local(facts)),
             None if machine.has_bound_on_all() => {
-                machine.beyond_together(&facts.iter().map(local).collect::<SmallVec<[_; 8]>>())
+                machine.beyond_together(&facts.iter().map(local).collect::<SmallVec<_, 8>>())
             }
             None => None,
         };

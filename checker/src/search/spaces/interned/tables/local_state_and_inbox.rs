@@ -71,10 +71,10 @@ pub(crate) const BEYOND: Number = Number::MAX;
 
 /// Content of a node (an actor's local state and inbox): the component numbers of the local state and of the messages,
 /// in this order. Nine in ten nodes need no heap allocation.
-pub(crate) type Content = SmallVec<[Number; 6]>;
+pub(crate) type Content = SmallVec<Number, 6>;
 
 /// Messages in flight to one actor, sorted by [`Interned::put`] so that equal inboxes are equal lists.
-pub(crate) type Inbox = SmallVec<[Number; 6]>;
+pub(crate) type Inbox = SmallVec<Number, 6>;
 
 /// All distinct nodes of one actor: its local states, each with the messages in flight to it.
 #[derive(Default)]
@@ -155,7 +155,7 @@ impl Interned<'_> {
         let bit = |is: bool, bit: u64| if is { bit } else { 0 };
         let facts = u64::from(local) | bit(!messages.is_empty(), HAS_MAIL);
         let hashes = messages.iter().map(|message| self.tables.message_facts(*message).hash);
-        let hashes: SmallVec<[Fingerprint; 6]> = hashes.collect();
+        let hashes: SmallVec<Fingerprint, 6> = hashes.collect();
         if slot == slots {
             let hash = fingerprint(&("outside", &*hashes));
             return Description { facts, hash, depends_on_sender: false };
@@ -254,7 +254,7 @@ impl Interned<'_> {
 
     /// Returns the messages of an inbox that can be delivered or lost next. Equal messages are returned only once.
     fn deliverable(&self, inbox: &[Number]) -> Inbox {
-        let mut deliverable = Inbox::from_slice(inbox);
+        let mut deliverable = Inbox::from(inbox);
         deliverable.dedup_by_key(|message| match self.shape.discipline {
             // Keeps only the first message of each queue, because the others cannot be delivered yet.
             Discipline::Queue => {
@@ -269,7 +269,7 @@ impl Interned<'_> {
     /// Returns the node of an actor with this local state and inbox. Leaves out the messages that can have no effect
     /// any more.
     pub(crate) fn settled_node(&self, slot: usize, local: Number, inbox: Inbox) -> Number {
-        let mut content = Content::from_slice(&[local]);
+        let mut content = Content::from([local]);
         let lives = |message: &Number| {
             let may_die = self.shape.purges && slot != self.shape.slots;
             !may_die || matches!(self.status(*message, local), None | Some(MessageStatus::Lives))
@@ -287,7 +287,7 @@ impl Interned<'_> {
         transition: &LocalTransition,
         stays: bool,
     ) -> (Number, Vec<Bundle>) {
-        let mut inbox = Inbox::from_slice(&self.tables.nodes[slot].content(node)[1..]);
+        let mut inbox = Inbox::from(&self.tables.nodes[slot].content(node)[1..]);
         if let Input::Message(taken) = transition.input
             && !stays
             && self.shape.discipline != Discipline::Set
@@ -361,7 +361,7 @@ impl Interned<'_> {
     pub(crate) fn receive(&self, slot: usize, node: Number, bundle: Number) -> Number {
         let bundle = self.tables.bundles.item(bundle).0;
         let content = self.tables.nodes[slot].content(node);
-        let mut inbox = Inbox::from_slice(&content[1..]);
+        let mut inbox = Inbox::from(&content[1..]);
         if bundle.resets {
             inbox.retain(|message| self.tables.message_facts(*message).from != bundle.from);
         }
@@ -400,7 +400,7 @@ impl Interned<'_> {
             }
             status == MessageStatus::Lives
         };
-        let mut kept = Content::from_slice(&content[..1]);
+        let mut kept = Content::from(&content[..1]);
         kept.extend(content[1..].iter().copied().filter(lives));
         if kept.len() == content.len() { node } else { self.node(slot, kept) }
     }
@@ -414,7 +414,7 @@ impl Interned<'_> {
         reactions: &mut MemoView<'_>,
     ) -> Span {
         let content = self.tables.nodes[slot].content(node);
-        let mut arrivals = SmallVec::<[u64; 8]>::new();
+        let mut arrivals = SmallVec::<u64, 8>::new();
         let is_running = self.machine.is_running(&self.tables.locals.item(content[0]).0.1);
         for message in self.deliverable(&content[1..]).into_iter().filter(|_| is_running) {
             let react = || self.react(slot, content[0], Input::Message(message)).wrapping_add(1);
@@ -444,7 +444,7 @@ impl Interned<'_> {
     pub(crate) fn find_losses(&self, slot: usize, node: Number) -> Span {
         let content = self.tables.nodes[slot].content(node);
         let without = |message: Number| {
-            let mut inbox = Inbox::from_slice(&content[1..]);
+            let mut inbox = Inbox::from(&content[1..]);
             Self::take(&mut inbox, message);
             let node = self.node(slot, [&content[..1], &inbox].concat().into());
             u64::from(message) << 32 | u64::from(node)

@@ -132,7 +132,7 @@ impl Memo {
         }
         let take = |left: usize| left.checked_sub(length * size_of::<AtomicU64>());
         let room = self.room.as_ref().filter(|_| length >= ALWAYS_ROOM);
-        if room.is_some_and(|room| room.fetch_update(Relaxed, Relaxed, take).is_err()) {
+        if room.is_some_and(|room| room.try_update(Relaxed, Relaxed, take).is_err()) {
             before.iter().for_each(|entry| entry.store(0, Relaxed));
             self.used.store(0, Relaxed);
             return;

@@ -111,7 +111,7 @@ impl<'s> Mirror<'s> {
     /// Verifies all renamed forms of one pair. Its local state and message are results of earlier pairs, so their
     /// forms are known.
     fn verify_next(&mut self) {
-        let mut waiting = smallvec::SmallVec::<[Number; 8]>::from_slice(&[self.next]);
+        let mut waiting = smallvec::SmallVec::<Number, 8>::from(&[self.next]);
         self.next += 1;
         while let Some(pair) = waiting.pop() {
             if !std::mem::replace(entry(&mut self.verified, pair), true) {

@@ -297,7 +297,7 @@ impl Kernel {
         state: &State,
         is_stale_counted: bool,
         message: impl Fn(Term) -> Message,
-    ) -> SmallVec<[(Server, Message); 8]> {
+    ) -> SmallVec<(Server, Message), 8> {
         let most = if message(0).kind() == Kinds::VOTE { STALE_TERMS.0 } else { STALE_TERMS.1 };
         let of = |from: Server| {
             let earlier = around
@@ -318,7 +318,7 @@ impl Kernel {
             self.countable(around, state, is_stale_counted, |term| Message::Vote { term });
         votes.push((me, Message::Vote { term: state.term }));
         let voters = votes.iter().map(|(voter, _)| *voter).collect();
-        let inputs: SmallVec<[_; 8]> =
+        let inputs: SmallVec<_, 8> =
             votes.iter().map(|(from, vote)| Input::Message(*from, *vote)).collect();
         let votes = if is_kept { voters } else { Servers::NONE };
         let mut after = self.run(Call { inputs: &inputs, votes, ..call }, &mut Said::new())?;
@@ -355,7 +355,7 @@ impl Kernel {
         });
         // The leader's own acknowledgement makes it count even if it has no followers.
         acks.push((me, Message::Ack { term: state.term, index }));
-        let inputs: SmallVec<[_; 8]> =
+        let inputs: SmallVec<_, 8> =
             acks.iter().map(|(from, ack)| Input::Message(*from, *ack)).collect();
         let mut after = State { commit: index, ..*state };
         // Tries first to commit without the leader's own copy, which then need not be on the disk.

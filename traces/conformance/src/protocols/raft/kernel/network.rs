@@ -171,7 +171,7 @@ pub(in super::super) struct Inbox {
 #[derive(Clone, Debug, Default)]
 struct Appends {
     /// Ranges of entries, each as the index before it and its last index, in ascending order and not adjacent.
-    ranges: SmallVec<[(Index, Index); 1]>,
+    ranges: SmallVec<(Index, Index), 1>,
     commit: Index,
 }
 
