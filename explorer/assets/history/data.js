@@ -25,6 +25,7 @@ export class HistoryData {
   constructor(data, columns = null) {
     this.original = data;
     this.hasTransactions = data.object === 'transactions';
+    this.isCounted = data.engine === 'counting';
     const order = processOrder(data);
     this.data = tidied(data, order);
     // Identifier of the recording on the server, for requests. Null if the page already has all operations.

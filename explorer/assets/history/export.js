@@ -20,7 +20,7 @@ export function historyFormats(history, view, hasServer) {
   return [
     recorded && many !== null && { id: 'jsonl', name: 'JSON lines', what: `${many === history.count ? 'a recording of' : 'a recording of the selected key:'} ${plural(many, 'operation')}, for quorate validate` },
     // Without their writers, the reads of a few transactions would return values that nobody wrote.
-    recorded && !history.hasTransactions && inCore > 0 && inCore <= MOST_WRITTEN && { id: 'core', name: 'Core', what: `the ${plural(inCore, 'operation')} that contradict each other, as a recording` },
+    recorded && !history.hasTransactions && !history.isCounted && inCore > 0 && inCore <= MOST_WRITTEN && { id: 'core', name: 'Core', what: `the ${plural(inCore, 'operation')} that contradict each other, as a recording` },
     { id: 'svg', name: 'SVG', what: 'a picture of the visible part' },
     hasServer && { id: 'html', name: 'HTML', what: 'this page as one file, for a bug report' },
     { id: 'text', name: 'Text', what: 'the verdict with its reason, as plain text' },

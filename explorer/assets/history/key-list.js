@@ -7,7 +7,7 @@ import { count, label, plural } from '../common/text.js';
 import { verdictClass, verdictIcon } from '../trace/slider.js';
 
 const LISTED_AT_ONCE = 60;
-const WORST_FIRST = { 'not linearizable': 0, unknown: 1, linearizable: 2, 'not judged': 3 };
+const WORST_FIRST = { 'not linearizable': 0, broken: 0, unknown: 1, linearizable: 2, kept: 2, 'not judged': 3 };
 
 /** Shows the list. `judge` asks the server to judge a single key, and is null without a server. */
 export function KeysPanel({ keys, value, setKey, judge }) {

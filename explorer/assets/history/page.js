@@ -124,7 +124,7 @@ export function HistoryPage({ history, result, look, hasServer, isLasting }) {
           <${GuaranteesPanel} history=${history} outcome=${result.outcome} show=${(one, operation) => toFinding(page, one, operation)} />
           ${history.hasTransactions && html`<${LevelsPanel} levels=${data.weaker} />`}
           <${OperationPanel} history=${history} operation=${selected}>
-            ${selected && !history.hasTransactions && html`<${States} history=${history} operation=${selected} isOn=${hasStates} toggle=${() => setStates(!hasStates)} select=${select} refresh=${refresh} />`}
+            ${selected && !history.hasTransactions && !history.isCounted && html`<${States} history=${history} operation=${selected} isOn=${hasStates} toggle=${() => setStates(!hasStates)} select=${select} refresh=${refresh} />`}
           <//>
           <${FaultsPanel} history=${history} window=${window} />
           <${LeadersPanel} history=${history} window=${window} />

@@ -21,7 +21,7 @@ export function CorePanel({ history, view, select, toCore: go }) {
     ? html`<li key=${letter}><${Fold} letter=${letter} summary=${summary} content=${() => list(operations)} /></li>`
     : html`<${OperationRow} key=${letter} history=${history} operation=${operations[0]} view=${view} select=${select} />`);
   return html`<section class="panel core-panel violation" aria-labelledby="core-title">
-    <div class="panel-head"><h2 id="core-title">${history.hasTransactions ? 'Why these transactions break the level' : 'Why these operations cannot be ordered'}</h2>
+    <div class="panel-head"><h2 id="core-title">${history.hasTransactions ? 'Why these transactions break the level' : history.isCounted ? 'What these operations show' : 'Why these operations cannot be ordered'}</h2>
       <button type="button" class="link-button" onClick=${go}>${icon('flag')} show</button></div>
     ${isFolded ? html`<ol class="core">${groups.map(row)}</ol>` : list(history.core)}
     ${!isFolded && [core.sentences ?? core.sentence ?? []].flat().map((text, index) => html`<p key=${index}>${label(text, 2000)}</p>`)}

@@ -11,13 +11,14 @@ const HISTORY_OUTCOMES = { linearizable: 'holds', kept: 'holds', 'not linearizab
 export function HistoryVerdict({ history, result: { outcome, partsSwitch }, select }) {
   const { data, explanation } = history;
   const omitted = history.handle ? 0 : data.omitted;
-  const isOfStore = history.hasTransactions || history.breaksGuarantee;
+  const isOfStore = history.hasTransactions || history.isCounted || history.breaksGuarantee;
   const reason = explanation && html`<span class="reason">${reasonWithLinks(history, select)}</span>`;
   const object = data.object === 'model' ? ' by your model' : html` as a ${label(data.object ?? '', 60)}`;
   const headline = html`<h1 class=${explanation ? 'with-reason' : ''}>${verdictIcon(data.verdict)} <span title=${shorten(data.file ?? '', 400)}>${label(fileNames(data.file) || 'The history', 120)}</span> ${told(data, isOfStore)}${data.object && !isOfStore && object}${reason && html`. ${reason}`}</h1>`;
   const own = { verdict: HISTORY_OUTCOMES[data.verdict] ?? 'inconclusive', check: outcome?.checks.find((check) => check.class === data.level), headline, reason };
   return html`<${VerdictHead} outcome=${outcome} own=${own} kind=${!partsSwitch && 'of-history'}>
     ${data.weaker?.length > 0 && !history.hasTransactions && html`<p class="statement">${weaker(data.weaker)}</p>`}
+    ${data.in_the_end && html`<p class="statement">In the end: ${label(data.in_the_end, 600)}.</p>`}
     <p class="statement">${plural(history.count, history.hasTransactions ? 'transaction' : 'operation')} of ${plural(data.processes.length, 'process', 'processes')}${data.keys?.length > 1 && `, ${plural(data.keys.length, 'key')}`}${data.engine && html`, judged by ${label(data.engine, 60)}`}${data.reason && html`. ${label(data.reason, 600)}`}${omitted > 0 && `. ${count(omitted)} more operations are missing, because this page contains only part of the recording`}</p>
     ${partsSwitch && html`<div class="forms">${partsSwitch}</div>`}
   <//>`;

@@ -100,6 +100,7 @@ pub(super) fn page_of(
         level: broken.unwrap_or(judged.level),
         weaker: judged.weaker,
         engine: judged.engine,
+        in_the_end: None,
         reason: judged.reason.filter(|_| broken.is_none()),
         keys: keys(history, verdict, core_places),
         processes: processes.collect(),

@@ -5,6 +5,7 @@ use std::collections::{BTreeSet, HashMap};
 
 use consistency::isolation::{IsolationReport, Level};
 use consistency::judge::{Answer, Judge, JudgeOptions, Judgement};
+use consistency::workloads::WorkloadReport;
 use history::{History, Key, Operation, Outcome, Text, Timeline};
 use serde::Serialize;
 use serde_json::json;
@@ -14,13 +15,13 @@ use super::build::{
     verdict,
 };
 use super::states::places_of_key;
-use super::{CoreView, Explanation, OperationView, StatesView, Words, transactions};
+use super::{CoreView, Explanation, OperationView, StatesView, Words, transactions, workloads};
 use crate::{Problem, SCHEMA};
 
 /// A judged recording, with everything that is needed to answer a page's requests.
 pub struct Recording {
     history: History,
-    /// The object of each key; `None` for transactions, whose keys cannot be judged apart.
+    /// The object of each key; `None` for transactions and for checks that count, whose keys are not judged apart.
     object: Option<&'static dyn Judge>,
     words: Words,
     timeline: Timeline,
@@ -79,8 +80,15 @@ impl Recording {
         Recording { history, object: None, words, timeline, core, orders }
     }
 
+    /// Stores a history that was checked by counting.
+    pub fn of_workload(history: History, report: &WorkloadReport, words: Words) -> Recording {
+        let core = workloads::core(&history, report).into_iter().collect();
+        let (orders, timeline) = (vec![None; history.operations.len()], Timeline::of(&history));
+        Recording { history, object: None, words, timeline, core, orders }
+    }
+
     fn object(&self) -> Result<&'static dyn Judge, Problem> {
-        let message = "transactions are judged as a whole, and not key by key";
+        let message = "this recording is judged as a whole, and not key by key";
         self.object.ok_or_else(|| Problem::Malformed(message.to_owned()))
     }
 

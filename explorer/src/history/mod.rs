@@ -12,6 +12,7 @@ mod latency;
 mod states;
 mod survey;
 mod transactions;
+mod workloads;
 
 use std::collections::BTreeMap;
 use std::num::NonZeroU32;
@@ -63,6 +64,8 @@ pub struct HistoryPage {
     pub weaker: Vec<LevelView>,
     /// Names of the engines that have found the verdict, joined by `+`.
     pub engine: String,
+    /// For a history that is not linearizable, one line on whether anything is lost.
+    pub in_the_end: Option<String>,
     /// Reason for the verdict `unknown`, for example the limit that was reached.
     pub reason: Option<String>,
     /// Keys with their verdicts, in the order of their first use.

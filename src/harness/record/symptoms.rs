@@ -55,16 +55,22 @@ pub(super) fn lines(path: &Path) -> impl Iterator<Item = String> + use<> {
 pub(super) fn of_history(outcome: &Outcome, report: &ValidationReport) -> Vec<Symptom> {
     let recording = report.worst_recording();
     let broken = recording.map_or(&[][..], |recording| &recording.survey.findings);
-    let core = recording.and_then(|recording| match &recording.evidence {
-        Evidence::Operations(operations) => operations.core.as_ref(),
-        Evidence::Transactions(_) => None,
-    });
+    let operations = match recording.map(|recording| &recording.evidence) {
+        Some(Evidence::Operations(single)) => single.core.as_ref().map(|core| &core.operations),
+        Some(Evidence::Anomalies(counted)) => {
+            counted.anomalies.iter().find(|one| !one.allowed).map(|one| &one.operations)
+        }
+        Some(Evidence::Transactions(_)) | None => None,
+    };
     let violated = outcome.checks.iter().filter(|check| check.verdict == Some(Exit::Violated));
     let others = violated.filter(|check| broken.iter().all(|one| one.breaks != check.class));
     let mut all = Vec::from_iter(others.map(|Check { class, name, summary, .. }| {
         let verdict = summary.trim_start_matches(name).trim_start_matches([':', ' ']);
-        let operations = core.iter().flat_map(|core| &core.operations);
-        let at = operations.filter_map(|one| time_of(one.file.as_ref()?, one.line)).max();
+        let at = operations
+            .into_iter()
+            .flatten()
+            .filter_map(|one| time_of(one.file.as_ref()?, one.line))
+            .max();
         Symptom { at, ..Symptom::new(&format!("not-{class}"), verdict.to_owned()) }
     }));
     all.extend(broken.iter().map(|one| Symptom {

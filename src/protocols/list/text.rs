@@ -2,6 +2,7 @@
 
 use checker::system::Kind;
 use consistency::judge::Judge;
+use consistency::workloads::Object;
 use history::Format;
 use registry::{BoundSpec, Bug, Listed, Request, SHORT_LIST};
 
@@ -42,11 +43,16 @@ fn overview(context: &Context) -> String {
 fn objects(context: &Context) -> String {
     let mut text = format!("\n{BOLD}Objects{BOLD:#} {DIM}(validate --object){DIM:#}\n");
     let row = |object: &&dyn Judge| vec![object.name().to_owned(), object.summary().to_owned()];
-    let transactions = [
-        consistency::isolation::OBJECT,
-        "lists or registers, of which one operation reads and changes several",
+    let others = [
+        [Object::UniqueIds.name(), "identifiers, of which `generate` must give out each only once"],
+        [Object::Bank.name(), "accounts, whose total no `transfer` may change"],
+        [
+            consistency::isolation::OBJECT,
+            "lists or registers, of which one operation reads and changes several",
+        ],
     ];
-    let rows = context.objects.iter().map(row).chain([transactions.map(str::to_owned).to_vec()]);
+    let rows =
+        context.objects.iter().map(row).chain(others.map(|row| row.map(str::to_owned).to_vec()));
     text += &fitted_table(&rows.collect::<Vec<_>>()).concat();
     let formats = Format::names();
     text +=

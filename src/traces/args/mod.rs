@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use clap::builder::PossibleValue;
 use clap::{Args, ValueEnum};
-use consistency::isolation;
+use consistency::{isolation, workloads};
 
 use crate::shared::args::{MemoryArg, ModelArgs, OutputArg, ReportArgs, TimeArg};
 
@@ -77,7 +77,7 @@ pub(crate) struct JudgingArgs {
     /// be repeated
     #[arg(long, value_name = "TEXT=MEANING", allow_hyphen_values = true)]
     pub(crate) outcome: Vec<history::OutcomeMeaning>,
-    /// The value of each key before the first write [default: as the recording states, or else as usual in
+    /// The value of each key before the first write, or the total of a bank [default: as the recording states, or else as usual in
     /// its format]
     #[arg(long, value_name = "VALUE", allow_hyphen_values = true)]
     pub(crate) initial: Option<String>,
@@ -114,13 +114,17 @@ pub(crate) struct JudgingArgs {
     pub(crate) reports: ReportArgs,
 }
 
-const LEVEL_HELP: &str = "Check whether the recording satisfies this consistency or isolation level [default: \
-                          linearizable, and for transactions strict-serializable, or without a clock \
+const LEVEL_HELP: &str = "Check whether the recording satisfies this consistency or isolation level; `eventual` asks \
+                          whether anything is lost in the end [default: that of the workload that a store names, \
+                          or else linearizable; for transactions strict-serializable, or without a clock \
                           strong-session-serializable]";
 
 fn levels() -> clap::builder::PossibleValuesParser {
     let consistency = linearize::Level::ALL.map(|level| PossibleValue::new(level.name()));
-    clap::builder::PossibleValuesParser::new(consistency.into_iter().chain(isolation_values()))
+    let counted = workloads::Level::ALL.map(|level| PossibleValue::new(level.name()));
+    clap::builder::PossibleValuesParser::new(
+        consistency.into_iter().chain(counted).chain(isolation_values()),
+    )
 }
 
 fn isolation_levels() -> clap::builder::PossibleValuesParser {

@@ -16,6 +16,7 @@ mod survey;
 mod transactions;
 mod validation;
 mod violation;
+mod workload;
 
 pub(crate) use joined::Joined;
 pub(crate) use judged::Judged;
@@ -35,3 +36,4 @@ pub(crate) use server_logs_page::page;
 pub(crate) use survey::Survey;
 pub(crate) use transactions::Transactions;
 pub(crate) use validation::{MOST_IN_FULL, Validation};
+pub(crate) use workload::Workload;

@@ -15,7 +15,7 @@ use super::report::{
     CoreReport, Evidence, LevelReport, NilReadsReport, OperationReport, OperationsReport,
 };
 use super::section::why_stopped;
-use super::violation;
+use super::{violation, workload};
 use crate::shared::output::formatting::{and, counted, fact, paragraph, thousands, width};
 use crate::shared::output::json::Pairs;
 
@@ -35,6 +35,19 @@ pub(crate) struct Operations {
     /// The reason for a violation in one sentence, if its core is too large to be read.
     pub(crate) reason: Option<ShortReason>,
     pub(crate) remarks: Remarks,
+}
+
+impl Operations {
+    /// Returns the name of the object if it is built in. A user's object may have the name of a built-in one.
+    pub(crate) fn built_in_name(&self) -> Option<&'static str> {
+        let built_in =
+            consistency::OBJECTS.iter().find(|one| one.summary() == self.object.summary());
+        built_in.map(|one| one.name())
+    }
+
+    fn losses(&self) -> Option<String> {
+        self.remarks.losses.as_ref().map(|report| workload::losses(&self.history, report))
+    }
 }
 
 impl Judged for Operations {
@@ -113,6 +126,7 @@ impl Judged for Operations {
 
     fn other_levels(&self) -> String {
         fact("weaker", &weaker(&self.judgement))
+            + &fact("in the end", &self.losses().unwrap_or_default())
     }
 
     fn notes(&self) -> Vec<String> {
@@ -200,6 +214,7 @@ impl Judged for Operations {
                 level,
                 weaker: (!judgement.weaker.is_empty()).then(|| Pairs(weaker.collect())),
                 broken_by,
+                in_the_end: self.losses(),
                 failed_cas: failed_cas(history.conventions.failed_cas),
                 protocol_events: history.events.len(),
                 first_values: remarks.first_values,
@@ -242,6 +257,7 @@ impl Judged for Operations {
             &WORDS,
             store,
         );
+        page.in_the_end = self.losses();
         if let Some(options) = for_states {
             page.add_states(history, *object, options);
         }

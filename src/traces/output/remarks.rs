@@ -23,6 +23,8 @@ pub(crate) struct Remarks {
     /// there is no such option.
     pub(crate) better_initial: Option<&'static str>,
     pub(crate) undone: Vec<Undone>,
+    /// After a violation, what is lost in the end.
+    pub(crate) losses: Option<consistency::workloads::WorkloadReport>,
 }
 
 /// Reads that returned nil, in a recording where such a read may have found any value.

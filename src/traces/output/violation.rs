@@ -114,7 +114,7 @@ pub(super) fn last_steps(history: &History, found: &KeyStates) -> Option<String>
 }
 
 /// Returns a line for each operation, with a bar that shows its call and its return.
-fn draw_operations(history: &History, places: &[u32], has_keys: bool) -> String {
+pub(super) fn draw_operations(history: &History, places: &[u32], has_keys: bool) -> String {
     let left_out = places.len().saturating_sub(MOST_EXPLAINED);
     // If there are too many operations, only the last ones are shown, because users most likely look for
     // these.

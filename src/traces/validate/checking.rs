@@ -12,11 +12,11 @@ use history::{FailedCas, Format, Function, History, Outcome};
 use linearize::{Level, Reason};
 
 use super::plan::Plan;
-use super::{judging, own_model, reasoning, transactions};
+use super::{judging, own_model, reasoning, transactions, workloads};
 use crate::shared::progress;
 use crate::shared::runtime::error::{Failure, Kind};
 use crate::shared::runtime::waiting;
-use crate::traces::output::{Judged, Operations, Recording, Survey, Transactions};
+use crate::traces::output::{Judged, Operations, Recording, Survey, Transactions, Workload};
 
 /// `is_in_full` says that the report will have more than one line. The inner error is the limit at which the history was given up.
 pub(super) fn check(
@@ -50,12 +50,17 @@ pub(super) fn check(
             transactions::explain(plan, &mut judged);
             (survey, judged)
         }
+        View::Workload(judged) => {
+            (survey(&judged.history, judged.report.options.object.name()), judged)
+        }
         View::Operations(mut judged) => {
             if let Answer::Contradictory(mistake) = &judged.judgement.answer {
                 return Err(wrong_order(mistake));
             }
             let took = began.elapsed();
             let survey = survey(&judged.history, judged.object.name());
+            judged.remarks.losses =
+                plan.stop()().is_none().then(|| workloads::losses(plan, &judged)).flatten();
             reasoning::explain(plan, &mut judged, took, is_in_full);
             plan.model.iter().try_for_each(|model| model.check())?;
             (survey, judged)
@@ -88,6 +93,7 @@ fn within_limits(plan: &Plan, history: History) -> Result<Result<View, Failure>,
 enum View {
     Operations(Box<Operations>),
     Transactions(Box<Transactions>),
+    Workload(Box<Workload>),
 }
 
 impl View {
@@ -96,6 +102,7 @@ impl View {
         match self {
             View::Operations(single) => single.judgement.answer.is_explained(),
             View::Transactions(whole) => whole.result().is_explained(),
+            View::Workload(counted) => Some(counted.report.violations().next().is_none()),
         }
     }
 
@@ -104,6 +111,9 @@ impl View {
         self.is_explained().filter(|_| match self {
             View::Operations(single) => !matches!(single.judgement.answer, Answer::Weakened),
             View::Transactions(whole) => !matches!(whole.result(), Verdict::Unknown(_)),
+            View::Workload(counted) => {
+                !matches!(counted.report.verdict(), consistency::workloads::Verdict::Unknown(_))
+            }
         })
     }
 
@@ -111,11 +121,11 @@ impl View {
     fn subject(&mut self) -> (&mut History, Option<&'static str>) {
         match self {
             View::Operations(single) => {
-                // A user's object may have the name of a built-in one.
-                let own = single.object;
-                let built_in =
-                    consistency::OBJECTS.iter().find(|one| one.summary() == own.summary());
-                (&mut single.history, built_in.map(|one| one.name()))
+                let name = single.built_in_name();
+                (&mut single.history, name)
+            }
+            View::Workload(counted) => {
+                (&mut counted.history, Some(counted.report.options.object.name()))
             }
             View::Transactions(whole) => (&mut whole.history, Some(OBJECT)),
         }
@@ -135,12 +145,17 @@ fn judge_firmly(plan: &Plan, mut history: History) -> Result<View, Failure> {
     guarantees::question(&mut history, &retrial(plan, time), &|| stop().is_some());
     let conventions = history.conventions;
     let is_rewritten = !history.has_transactions()
+        && workloads::question(plan, &history)?.is_none()
         && (plan.args.any_initial || transactions::are_wanted(plan, &history)?);
     let as_read = is_rewritten.then(|| history.clone());
     let mut view = judge(&plan.since(began), history)?;
     let took = began.elapsed();
     let Some(holds) = view.holds() else { return Ok(view) };
 
+    let of_store = match &view {
+        View::Operations(single) => workloads::doubt_about_staleness(plan, single),
+        _ => None,
+    };
     let (history, object) = view.subject();
     let mut judged =
         guesses::Judged::new(as_read.as_ref().unwrap_or(history), conventions, object, holds);
@@ -148,7 +163,7 @@ fn judge_firmly(plan: &Plan, mut history: History) -> Result<View, Failure> {
     judged.is_initial_assumed &= !plan.args.any_initial;
     let guesses = Guesses::of(judged);
     let time = plan.since(began).time_limit.unwrap_or(TIME_FOR_GUESSES + took * TRIALS);
-    if let Some(doubt) = guesses.why_inconclusive(&retrial(plan, time)) {
+    if let Some(doubt) = of_store.or_else(|| guesses.why_inconclusive(&retrial(plan, time))) {
         drop(guesses);
         let mut history = as_read.unwrap_or_else(|| std::mem::take(history));
         history.why_inconclusive = Some(doubt);
@@ -176,6 +191,9 @@ fn retrial(plan: &Plan, time: Duration) -> impl Fn(History) -> Option<bool> {
 /// Single operations lack what ties the keys of a request together, and transactions lack failed conditions. If the
 /// first view lacks something, a pass at the strongest level needs the other view too.
 fn judge(plan: &Plan, history: History) -> Result<View, Failure> {
+    if let Some(question) = workloads::question(plan, &history)? {
+        return Ok(View::Workload(Box::new(workloads::judge(plan, history, question)?)));
+    }
     match transactions::are_wanted(plan, &history)? {
         true => transactions_first(plan, history),
         false => operations_first(plan, history),

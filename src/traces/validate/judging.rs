@@ -5,6 +5,7 @@ use std::time::{Duration, Instant};
 use consistency::judge::{
     Answer, FirstValues, Judge, Judgement, Misuse, Refusal, decide_as, fitting,
 };
+use consistency::workloads::Object;
 use history::History;
 use linearize::Reason;
 
@@ -81,14 +82,19 @@ fn known_objects(objects: &[&dyn Judge]) -> String {
     let names: Vec<_> = objects
         .iter()
         .map(|object| object.name())
-        .chain([consistency::isolation::OBJECT])
+        .chain([Object::UniqueIds.name(), Object::Bank.name(), consistency::isolation::OBJECT])
         .collect();
     format!("the objects are {}", names.join(", "))
 }
 
 /// Returns the error for a recording with an operation that `object` does not allow. The hint names the
 /// objects that would allow all operations.
-fn misuse_failure(context: &Context, history: &History, object: &str, misuse: &Misuse) -> Failure {
+pub(super) fn misuse_failure(
+    context: &Context,
+    history: &History,
+    object: &str,
+    misuse: &Misuse,
+) -> Failure {
     let place = misuse.operation.and_then(|place| {
         let line = history.operations.get(place).map(|_| history.line_of(place))?;
         Some(format!("{}:{line}: ", history.file_of(place)?))

@@ -19,6 +19,7 @@ mod servers;
 mod transactions;
 #[cfg(feature = "explore")]
 pub(crate) mod uploads;
+mod workloads;
 
 use std::ffi::OsString;
 use std::path::PathBuf;

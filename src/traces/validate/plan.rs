@@ -9,6 +9,7 @@ use base::limits::{Meter, Resource};
 use conformance::Listed;
 use consistency::isolation::{self, Assumption};
 use consistency::judge::JudgeOptions;
+use consistency::workloads;
 use formats::{Keys, PutReturns};
 use history::{Clock, FailedCas, NilRead};
 use linearize::{Attention, Level, Limits, Reason};
@@ -61,6 +62,8 @@ pub(crate) struct Plan {
     pub(super) level: Level,
     /// The isolation level, if the user has asked for one.
     pub(super) isolation: Option<isolation::Level>,
+    /// The level that is checked by counting, if the user has asked for one.
+    pub(super) counted_level: Option<workloads::Level>,
     pub(super) assumptions: Vec<Assumption>,
     /// Maximum time for reading and judging each recording.
     pub(crate) time_limit: Option<Duration>,
@@ -101,6 +104,7 @@ impl Plan {
             model: None,
             level: args.level.as_deref().and_then(Level::named).unwrap_or(Level::Linearizable),
             isolation,
+            counted_level: args.level.as_deref().and_then(workloads::Level::named),
             assumptions: Assumption::ALL.iter().copied().filter(is_named).collect(),
             time_limit: args.time.limit,
             memory_limit: memory::limit(args.memory.limit),

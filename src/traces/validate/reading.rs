@@ -10,6 +10,7 @@ use history::{History, WarningKind};
 use linearize::Reason;
 
 use super::plan::Plan;
+use super::workloads;
 use crate::shared::runtime::error::{Failure, Kind};
 use crate::shared::runtime::{memory, waiting};
 use crate::shared::{output, progress};
@@ -75,7 +76,14 @@ pub(super) fn read(plan: &Plan, files: &RecordingFiles) -> Result<Read, Failure>
         Ok(history) => history,
         Err(reason) => return Ok(Read::Stopped(reason)),
     };
+    let store = files.store();
     match history {
+        Err(error)
+            if let Some(refusal) =
+                workloads::refusal(&error.file, &store).filter(|_| plan.model.is_none()) =>
+        {
+            Err(refusal)
+        }
         Err(error) if matches!(error.problem, Problem::UnknownFormat { .. }) => {
             let is_named_as_recording = is_named_as_recording(&error.file);
             let failure = unreadable(error).hint(match plan.model {
@@ -102,6 +110,7 @@ pub(super) fn read(plan: &Plan, files: &RecordingFiles) -> Result<Read, Failure>
             Some(failure) => Ok(Read::NotARecording(failure)),
             None => {
                 history.notices.extend(files.password_notice());
+                store.add_to(&mut history);
                 Ok(Read::Recorded(Box::new(history)))
             }
         },

@@ -14,8 +14,9 @@
 //!    the verdict back. `judge/own_model/` does the same for a user's model in another process.
 //! 3. [`isolation`] checks transactions by cycles of dependencies, as Elle does, and uses no object.
 //! 4. [`guarantees`] checks revisions and watches, for which no search is needed.
-//! 5. [`survey`] finds the longest outage, and the writes whose loss a history could not show.
-//! 6. [`generate`] and [`isolation::generate`] make random histories, with or without a planted violation.
+//! 5. [`workloads`] counts what is lost in the end or given out twice, and needs no search either.
+//! 6. [`survey`] finds the longest outage, and the writes whose loss a history could not show.
+//! 7. [`generate`] and [`isolation::generate`] make random histories, with or without a planted violation.
 //!
 //! # Invariants
 //!
@@ -28,6 +29,7 @@
 //!   that was found. `isolation.rs` compares the verdicts with the brute force of `isolation_oracle.rs`.
 //! - Each built-in object keeps its verdicts if it runs as a user's model: `own_models.rs`.
 //! - The guarantees have the verdicts of a comparison of all pairs: `guarantees.rs`.
+//! - The checks that count have the verdicts of their definitions, tried by brute force: `workloads.rs`.
 //! - A limit or an interrupt can make a verdict unknown, and never changes it: `limits.rs`.
 
 pub mod generate;
@@ -36,6 +38,7 @@ pub mod isolation;
 pub mod judge;
 pub mod objects;
 pub mod survey;
+pub mod workloads;
 
 use judge::{Judge, Of};
 use objects::{

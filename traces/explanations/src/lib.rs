@@ -11,6 +11,7 @@
 //! 2. `short_reason.rs` makes the sentence, and the rows of operations that it names.
 //! 3. `anomalies.rs` names the violation: a stale read, a lost write or a duplicate.
 //! 4. `differences.rs` says which part of a list or of a long value matters.
+//! 5. `workloads.rs` has the sentences for the checks that count, which need no core.
 //!
 //! # Invariants
 //!
@@ -23,6 +24,8 @@ mod anomalies;
 mod core_search;
 mod differences;
 mod short_reason;
+mod workloads;
 
 pub use core_search::{explain, summary};
 pub use short_reason::{Describe, Row, ShortReason};
+pub use workloads::WorkloadWords;

@@ -43,8 +43,8 @@ impl FunctionNames {
         let mut functions: FxHashMap<Box<str>, Function> = FxHashMap::default();
         functions.extend(SYNONYMS.map(|(name, function)| (name.into(), function)));
         functions.extend(SET_IF_ABSENT.map(|name| (name.into(), Function::Cas)));
-        for name in own {
-            functions.insert(name.as_str().into(), Function::Other(names.intern(name)));
+        for name in own.iter().map(String::as_str).chain([Function::GENERATE, Function::TRANSFER]) {
+            functions.insert(name.into(), Function::Other(names.intern(name)));
         }
         // Adds the known functions last, so that the names of the caller do not replace them.
         functions.extend(Function::NAMES.map(|(name, function)| (name.into(), function)));
@@ -80,10 +80,9 @@ impl FunctionNames {
         };
         let known: Vec<&str> =
             self.0.keys().map(|known| &**known).filter(|known| !is_synonym(known)).collect();
-        // Two more letters, as in `setxx`, are no slip: they name a condition that the shorter word would drop.
-        let most = |known: &str| {
-            if plain.starts_with(known) { 1 } else { known.len().saturating_sub(1).min(2) }
-        };
+        // Two more letters, as in `setxx`, are no slip: they name a condition that the shorter word would drop. And two
+        // other letters make another word of a short one, as `send` is no `read`.
+        let most = |known: &str| if plain.starts_with(known) || known.len() <= 4 { 1 } else { 2 };
         let nearest = base::nearest_name::closest(&plain, &known, most).map(str::to_owned);
         Err(Problem::UnknownFunction { name: short(name), nearest })
     }

@@ -51,4 +51,4 @@ pub use error::{Error, Problem};
 pub use function_names::SYNONYMS;
 pub use read::read;
 pub use read_options::{Keys, OperationNumbers, Options, PutReturns};
-pub use write::{JsonLines, write_jepsen_edn, write_json_lines};
+pub use write::{JsonLines, json_value, write_jepsen_edn, write_json_lines};

@@ -7,7 +7,7 @@ use crate::bytes::text_decoding::markdown_fences::FirstProse;
 use crate::bytes::text_decoding::{Input, Source};
 use crate::calls_and_returns::Events;
 use crate::error::{Error, Problem, ProblemAtLine};
-use crate::history_builder::HistoryBuilder;
+use crate::history_builder::{HistoryBuilder, maps};
 use crate::readers::{
     etcd, jepsen_edn, jepsen_json, jepsen_log, json_lines, plume, porcupine_json, table,
 };
@@ -50,7 +50,11 @@ pub fn read(
         builder.history.clock = Clock::Order;
     }
     open.events.finish(&mut builder);
+    let has_maps = builder.has_maps;
     let history = builder.finish(format);
+    if has_maps {
+        maps::check(&history)?;
+    }
     if history.has_transactions() { Ok(history.into_transactions()?) } else { Ok(history) }
 }
 

@@ -81,7 +81,7 @@ impl JsonLines<'_> {
 
 fn header(history: &History, object: Option<&str>) -> serde_json::Value {
     let Conventions { nil_read, failed_cas, initial } = history.conventions;
-    json!({
+    let mut header = json!({
         "schema": SCHEMA,
         "object": object,
         "clock": match history.clock {
@@ -97,16 +97,28 @@ fn header(history: &History, object: Option<&str>) -> serde_json::Value {
             FailedCas::Absent => "absent",
             FailedCas::Observed => "observed",
         },
-    })
+    });
+    if let Some(end) = history.workload_end {
+        header["until"] = end.into();
+    }
+    header
 }
 
-fn json_value(value: Value, names: &Names) -> serde_json::Value {
+/// Converts a value to JSON, in which the keys of a map are texts.
+pub fn json_value(value: Value, names: &Names) -> serde_json::Value {
     match value {
         Value::Nil => serde_json::Value::Null,
         Value::Bool(value) => value.into(),
         Value::Int(number) => number.into(),
         Value::Text(text) => {
             names.large_number(value).map_or_else(|| names.text(text).into(), Into::into)
+        }
+        _ if let Some(entries) = names.map(value) => {
+            let name = |key| match key {
+                Value::Text(text) => names.text(text).trim_start_matches(':').to_owned(),
+                other => names.show(other).to_string(),
+            };
+            entries.iter().map(|&[key, value]| (name(key), json_value(value, names))).collect()
         }
         Value::List(list) => {
             names.list(list).iter().map(|value| json_value(*value, names)).collect()
@@ -410,14 +422,18 @@ fn edn_value(value: Value, names: &Names, line: &mut String) {
             edn_text(names.text(text), line)
         }
         Value::List(list) => {
-            line.push('[');
-            for (index, value) in names.list(list).iter().enumerate() {
+            let (open, parts, close) = match names.map(value) {
+                Some(entries) => ('{', entries.as_flattened(), '}'),
+                None => ('[', names.list(list), ']'),
+            };
+            line.push(open);
+            for (index, value) in parts.iter().enumerate() {
                 if index > 0 {
                     line.push(' ');
                 }
                 edn_value(*value, names, line);
             }
-            line.push(']');
+            line.push(close);
         }
         other => {
             let _ = write!(line, "{}", names.show(other));

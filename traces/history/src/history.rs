@@ -10,8 +10,8 @@ use crate::ignored::Ignored;
 use crate::revisions::Revisions;
 use crate::steps::StepStore;
 use crate::{
-    Clock, Conventions, Fault, Format, Header, Inconclusive, Names, Notice, Operation, Outcome,
-    ProtocolEvent, Warning, WarningKind,
+    Clock, Conventions, Fault, Format, Function, Header, Inconclusive, Names, Notice, Operation,
+    Outcome, ProtocolEvent, Warning, WarningKind,
 };
 
 /// The operations that clients called, with their results, in the order of the lines in the files.
@@ -49,7 +49,9 @@ pub struct History {
     pub why_inconclusive: Option<Inconclusive>,
     /// Whether times only order the operations of each process, and say nothing about different processes.
     pub has_no_clock: bool,
-    /// The time at which the workload ended and final reads began, if the header names it.
+    /// The name of the workload, if the store of Jepsen or Maelstrom around the files has one.
+    pub workload: Option<String>,
+    /// The time at which the workload ended and final reads began, if the header names it or a read is marked.
     pub workload_end: Option<u64>,
     /// For the process and the call of a pending operation, the time at which its client gave up.
     pub given_up: FxHashMap<(u32, u64), u64>,
@@ -162,6 +164,16 @@ impl History {
     #[must_use]
     pub fn is_weakened(&self) -> bool {
         self.warnings.iter().any(|warning| matches!(warning.kind, WarningKind::Weakened(_)))
+    }
+
+    /// Whether the history is that of a bank.
+    #[must_use]
+    pub fn has_transfers(&self) -> bool {
+        let is_other = |one: &&Operation| matches!(one.function, Function::Other(_));
+        self.operations
+            .iter()
+            .filter(is_other)
+            .any(|one| one.function.name(&self.names) == Function::TRANSFER)
     }
 
     /// Returns the time at which an operation returned or its client gave up, if the recording has one.

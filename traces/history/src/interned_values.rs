@@ -176,6 +176,25 @@ impl Names {
         }
     }
 
+    /// Returns a special list that stands for a map with these keys and values, such as the balances of a bank.
+    pub fn intern_map(&mut self, entries: &mut [[Value; 2]]) -> Value {
+        entries.sort_unstable();
+        let parts = [&[Value::Text(self.intern(MAP))], entries.as_flattened()].concat();
+        Value::List(self.intern_list(&parts))
+    }
+
+    /// Returns the keys and values of a map, or `None` for another value.
+    #[must_use]
+    pub fn map(&self, value: Value) -> Option<&[[Value; 2]]> {
+        let Value::List(list) = value else { return None };
+        match self.list(list) {
+            [Value::Text(mark), entries @ ..] if self.text(*mark) == MAP => {
+                Some(entries.as_chunks().0)
+            }
+            _ => None,
+        }
+    }
+
     /// Returns the key with this number, as the value that names the key in the recording.
     #[must_use]
     pub fn key(&self, key: Key) -> Value {
@@ -241,6 +260,14 @@ impl fmt::Display for Shown<'_> {
                 Some(number) => write!(f, "{number}"),
                 None => write!(f, "{:?}", self.names.text(text)),
             },
+            _ if let Some(entries) = self.names.map(self.value) => {
+                f.write_str("{")?;
+                for (index, [key, value]) in entries.iter().enumerate() {
+                    let comma = if index == 0 { "" } else { ", " };
+                    write!(f, "{comma}{} {}", self.names.show(*key), self.names.show(*value))?;
+                }
+                f.write_str("}")
+            }
             Value::List(list) => {
                 f.write_str("[")?;
                 for (index, value) in self.names.list(list).iter().enumerate() {
@@ -261,6 +288,9 @@ const REFUSAL: &str = "\u{0}refused";
 
 /// First element in the result of a write that has returned the previous value. No recording contains this text.
 const PREVIOUS: &str = "\u{0}previous";
+
+/// First element of a list that stands for a map. No recording contains this text.
+const MAP: &str = "\u{0}map";
 
 /// Distinct texts or lists, stored one after the other in one vector.
 #[derive(Debug, Clone)]

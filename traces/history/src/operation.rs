@@ -162,8 +162,14 @@ impl Function {
         ("unlock", Function::Release),
     ];
 
+    /// Name of the [`Function::Other`] that returns a new identifier. A user's object may give it another meaning.
+    pub const GENERATE: &'static str = "generate";
+
+    /// Likewise for the function that moves money between two accounts.
+    pub const TRANSFER: &'static str = "transfer";
+
     /// Whether the function is called for its result.
-    pub(crate) fn observes(self) -> bool {
+    pub fn observes(self) -> bool {
         use Function::{Contains, DeleteMin, Dequeue, Drain, Pop, Read};
         matches!(self, Read | Contains | Dequeue | Pop | DeleteMin | Drain)
     }

@@ -46,7 +46,8 @@ pub(crate) fn describe(history: &History, operation: &Operation) -> String {
         Value::Nil if operation.function != Function::Write => String::new(),
         argument => format!(" {}", show(argument)),
     };
-    let is_answer = operation.result != Value::Nil || has_result(operation.function);
+    let is_echo = name == Function::TRANSFER && operation.result == operation.argument;
+    let is_answer = operation.result != Value::Nil && !is_echo || has_result(operation.function);
     match operation.outcome {
         Outcome::Ok { .. } if is_answer => format!("{name}{argument} = {}", show(operation.result)),
         Outcome::Ok { .. } => format!("{name}{argument}"),

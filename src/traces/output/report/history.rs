@@ -99,6 +99,7 @@ pub(crate) struct LevelReport {
 pub(crate) enum Evidence {
     Operations(OperationsReport),
     Transactions(TransactionsReport),
+    Anomalies(super::AnomaliesReport),
 }
 
 /// The fields that no level decides.

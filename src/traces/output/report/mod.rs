@@ -1,5 +1,6 @@
 //! The report of `validate`, with the fields and in the order of its JSON. The files beside this folder fill it in.
 
+mod anomalies;
 mod history;
 mod operations;
 mod transactions;
@@ -14,6 +15,7 @@ use serde::{Serialize, Serializer};
 use crate::shared::output::json::ErrorReport;
 use crate::shared::runtime::error::Exit;
 
+pub(crate) use self::anomalies::AnomaliesReport;
 pub(crate) use self::history::{
     BrokenGuarantee, Evidence, GuaranteeRow, HistoryReport, LevelReport, Outage, RecordingReport,
     SurveyReport, UnreadReport, WriteCounts,

@@ -22,6 +22,8 @@ pub(crate) struct OperationsReport {
     pub(crate) weaker: Option<Pairs<&'static str, &'static str>>,
     /// The operations that break a level below linearizability.
     pub(crate) broken_by: Option<Vec<OperationReport>>,
+    /// After a violation, one line on whether anything is lost.
+    pub(crate) in_the_end: Option<String>,
     pub(crate) failed_cas: &'static str,
     pub(crate) protocol_events: usize,
     pub(crate) first_values: usize,

@@ -4,18 +4,7 @@ use history::{History, Value};
 
 /// Converts a value to JSON.
 pub(crate) fn value(history: &History, value: Value) -> serde_json::Value {
-    match value {
-        Value::Nil => serde_json::Value::Null,
-        Value::Bool(known) => known.into(),
-        Value::Int(number) => number.into(),
-        Value::Text(text) => history
-            .names
-            .large_number(value)
-            .map_or_else(|| history.names.text(text).into(), Into::into),
-        Value::List(list) => {
-            history.names.list(list).iter().map(|&element| self::value(history, element)).collect()
-        }
-    }
+    formats::json_value(value, &history.names)
 }
 
 /// Returns the positions of operations in their files, if any of them shares its line.

@@ -156,6 +156,7 @@ impl<E: End> Recorded for Sequence<E> {
                 (Function::Drain, taken) => {
                     let taken = drained(history, taken)?.iter();
                     many = taken.map(|&element| Transfer::Take(numbers.of(element))).collect();
+                    many.push(Transfer::Empty);
                 }
                 (function, _) if function == E::FUNCTIONS[0] => {
                     one = Some(Transfer::Put(numbers.of(operation.argument)));
@@ -172,8 +173,8 @@ impl<E: End> Recorded for Sequence<E> {
 
 /// Returns the elements that were taken by a drain, which is an operation that empties a queue.
 ///
-/// The caller translates the drain into one take for each element. These takes can happen at different times
-/// during the drain: if two drains run at the same time, each of them can get any part of the elements.
+/// The caller translates the drain into one take for each element, and one that finds the queue empty. These can
+/// happen at different times during the drain: if two drains run at the same time, each of them can get any part of the elements.
 fn drained(history: &History, taken: Value) -> Result<&[Value], Wrong> {
     match taken {
         Value::Nil => Ok(&[]),

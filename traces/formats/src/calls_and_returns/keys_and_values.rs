@@ -42,6 +42,9 @@ fn own_value(
         Some(map) if is_of_lock(function) && map.bytes.starts_with(b"{") => {
             Ok(lock_answer(function, map.bytes, event.side(), map.line, builder))
         }
+        Some(map) if map.bytes.starts_with(b"{") && builder.allows_map(function) => {
+            builder.map(map)
+        }
         _ => value(raw, builder),
     }
 }

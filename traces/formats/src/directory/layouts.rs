@@ -25,7 +25,10 @@ pub(super) const RUN: &str = "run.json";
 pub(super) const SERVERS: &str = "servers.jsonl";
 
 /// Names of the files of a Jepsen test that contain its history. Only the first existing one is read.
-const HISTORIES: [&str; 3] = ["history.edn", "history.txt", "jepsen.log"];
+const HISTORIES: [&str; 3] = ["history.edn", "history.txt", LOG];
+
+/// Name of the log of a Jepsen test.
+pub(super) const LOG: &str = "jepsen.log";
 
 /// Name of the file with Jepsen's own verdict.
 pub(super) const RESULTS: &str = "results.edn";
@@ -131,7 +134,7 @@ pub(super) fn is_link_name(path: &Path) -> bool {
 }
 
 /// Whether the name of a directory begins like `20260101T100000`, as Jepsen names its runs.
-fn is_named_by_time(directory: &Path) -> bool {
+pub(super) fn is_named_by_time(directory: &Path) -> bool {
     let (day, time) = plain_name(directory).split_once('T').unwrap_or_default();
     day.len() == 8 && day.parse::<u32>().is_ok() && time.starts_with(|c: char| c.is_ascii_digit())
 }

@@ -17,6 +17,7 @@
 
 mod archive;
 mod found;
+mod jepsen_store;
 mod layouts;
 mod run_file;
 mod walk;
@@ -28,6 +29,7 @@ use crate::Source;
 use crate::error::{Error, Problem};
 pub use archive::Unpacked;
 pub use found::{Found, RecordingFiles, Skipped};
+pub use jepsen_store::Store;
 pub use run_file::Missing;
 
 /// Finds the recordings that some paths lead to: files, directories, tar archives, or `-` for the standard input.

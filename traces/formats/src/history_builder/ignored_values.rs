@@ -17,6 +17,9 @@ use history::meanings::{End, OutcomeMeaning, Role, decode, drop_results, extend_
 /// Number of fields whose values are kept. A recording may use values as the names of fields.
 const MOST_FIELDS: usize = 100;
 
+/// The field with which Jepsen marks the operations after a system has had time to recover.
+const FINAL: &str = "final?";
+
 impl HistoryBuilder<'_> {
     /// Keeps and names the unknown fields of the current operation, and empties `fields`.
     #[inline]
@@ -31,6 +34,9 @@ impl HistoryBuilder<'_> {
             return;
         }
         fields.sort_unstable();
+        if fields.iter().any(|(name, value)| name == FINAL && *value == "true") {
+            self.mark_as_final();
+        }
         for (name, value) in fields.drain(..).filter(|(name, _)| !within.is_harmless(name)) {
             self.ignore(&name, side, value);
             self.unknown_field(&name, line);
@@ -56,9 +62,19 @@ impl HistoryBuilder<'_> {
         side: Side,
         fields: &Members<'_>,
     ) {
+        if matches!(fields.get(FINAL), Some(Scalar::Bool(true))) {
+            self.mark_as_final();
+        }
         for (name, value) in fields.0.iter().filter(|(name, _)| !within.is_harmless(name)) {
             self.ignore_member(object, name, side, value);
         }
+    }
+
+    /// Ends the workload at the call of the current operation, if that is the first final one.
+    fn mark_as_final(&mut self) {
+        let operation = self.current.and_then(|place| self.history.operations.get(place as usize));
+        self.history.workload_end =
+            operation.map(|one| one.call).into_iter().chain(self.history.workload_end).min();
     }
 
     /// Keeps a field of the current operation that was parsed from a JSON `object`.

@@ -5,6 +5,7 @@ pub(crate) mod arguments_and_results;
 pub(crate) mod ignored_values;
 pub(crate) mod lint;
 pub(crate) mod lock_answers;
+pub(crate) mod maps;
 mod set_if_absent;
 pub(crate) mod time_unit;
 pub(crate) mod unanswered_calls;
@@ -52,6 +53,8 @@ pub(crate) struct HistoryBuilder<'a> {
     /// The first line without times, and the number of such operations.
     untimed: Option<(u32, u64)>,
     has_times: bool,
+    /// Whether an argument or a result was a map.
+    pub has_maps: bool,
     /// Number of times that a `setnx` has answered no.
     keys_found_present: usize,
     /// Whether a time had a fraction.
@@ -95,6 +98,7 @@ impl<'a> HistoryBuilder<'a> {
             are_meanings_applied: false,
             untimed: None,
             has_times: false,
+            has_maps: false,
             keys_found_present: 0,
             is_in_seconds: false,
             unknown_names: Vec::new(),

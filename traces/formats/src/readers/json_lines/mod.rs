@@ -23,6 +23,7 @@ use crate::history_builder::arguments_and_results::{
 use crate::history_builder::lock_answers::lock_answer;
 use crate::history_builder::unread_fields::Within;
 use crate::history_builder::{FaultTime, HistoryBuilder, call};
+use crate::syntax::edn::Raw;
 use crate::syntax::json_object_splitter::Objects;
 use crate::syntax::json_scalar::{OBJECT, Scalar, exact_time, is_given, is_there, syntax};
 use crate::syntax::step_parser::{PlainStep, StepContext, Steps, find_json_steps};
@@ -256,7 +257,7 @@ fn operation(
     };
     let key = fields.key.value("key", builder.names(), line)?;
     let argument =
-        if is_transaction { Value::Nil } else { argument(function, fields, line, builder)? };
+        if is_transaction { Value::Nil } else { argument(function, text, fields, line, builder)? };
     let (from, at) = times(fields, is_transaction, line, builder)?;
     let (mut operation, kind) =
         (call(process, function, argument, from, line), fields.kind.text("type", line)?);
@@ -300,10 +301,15 @@ fn operation(
 #[inline(always)]
 fn argument(
     function: Function,
+    text: &str,
     fields: &Fields<'_>,
     line: u32,
     builder: &mut HistoryBuilder<'_>,
 ) -> Result<Value, ProblemAtLine> {
+    if matches!(fields.value, Some(Scalar::Other(OBJECT))) && builder.allows_map(function) {
+        let map = Spelled::<Detail>::parse(text).map_err(|e| syntax(&e, line))?.value;
+        return builder.map(Raw::json(map.map_or("{}", RawValue::get).as_bytes(), line));
+    }
     let is_if_absent = is_set_if_absent(function, fields.f.text("f", line)?);
     if (needs_argument(function) || is_if_absent) && fields.value.is_none() {
         return Err(Problem::Missing("value").at(line));
@@ -412,6 +418,10 @@ fn store_result(
         Some(Scalar::Other(OBJECT)) if is_of_lock(function) => {
             let answer = Spelled::<Answer>::parse(text).map_err(|e| syntax(&e, line))?;
             lock_answer(function, answer.result.get().as_bytes(), Side::Answer, line, builder)
+        }
+        Some(Scalar::Other(OBJECT)) if builder.allows_map(function) => {
+            let answer = Spelled::<Answer>::parse(text).map_err(|e| syntax(&e, line))?;
+            builder.map(Raw::json(answer.result.get().as_bytes(), line))?
         }
         _ => value("result", fields.result.as_ref(), builder.names(), line)?,
     };

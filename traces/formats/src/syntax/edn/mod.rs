@@ -10,6 +10,7 @@ mod plain_forms;
 
 use std::borrow::Cow;
 
+use super::json_members::Members;
 use super::json_scalar::{Scalar, syntax};
 use crate::error::{NOT_UTF8, Problem, ProblemAtLine};
 use history::{Names, Value};
@@ -110,6 +111,28 @@ impl<'a> Raw<'a> {
         }
     }
 
+    /// Converts a form that begins with `{` to a map, whose keys and values are no maps.
+    pub fn map(&self, names: &mut Names) -> Result<Value, ProblemAtLine> {
+        let mut parts = Vec::new();
+        if self.is_json {
+            let members = serde_json::from_slice::<Members<'_>>(self.bytes);
+            for (name, value) in members.map_err(|error| syntax(&error, self.line))?.0 {
+                parts.extend([
+                    Value::Text(names.intern(&name)),
+                    value.value("value", names, self.line)?,
+                ]);
+            }
+        } else {
+            let mut scanner = Scanner::whole(self.bytes, self.line);
+            scanner.advance();
+            parts = scanner.values(b'}', names, 0).map_err(|stop| scanner.ended(stop))?;
+        }
+        match parts.as_chunks_mut() {
+            (entries, []) => Ok(names.intern_map(entries)),
+            _ => Err(Problem::syntax("the last key of a map has no value").at(self.line)),
+        }
+    }
+
     fn any_value(&self, names: &mut Names) -> Result<Value, ProblemAtLine> {
         let mut scanner = Scanner::whole(self.bytes, self.line);
         if self.is_json {
@@ -145,6 +168,9 @@ const fn table(bytes: &[u8]) -> [bool; 256] {
     }
     table
 }
+
+/// The error for a map in another place than a bank's balances or transfers, or an identifier.
+pub(crate) const NO_MAPS: &str = "arguments, results and keys cannot be maps, except in a bank";
 
 /// First byte of a byte order mark.
 const MARK: u8 = 0xef;
@@ -447,7 +473,7 @@ impl<'a> Scanner<'a> {
                 let text = self.utf8(symbol)?;
                 Ok(Value::Text(names.intern(text)))
             }
-            Some(b'{') => Err(self.wrong("arguments, results and keys cannot be maps")),
+            Some(b'{') => Err(self.wrong(NO_MAPS)),
             // Tags are skipped, because only the form after them matters.
             Some(b'#') => {
                 self.tag()?;
