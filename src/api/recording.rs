@@ -13,5 +13,6 @@
 pub use recorder::{
     Bug, Call, Client, Contact, Credentials, Defaults, Demonstration, Error, Expectation, Fault,
     FaultPattern, Object, Outcome, Output, Pace, Plan, PlannedFault, ReadMode, RecordedCluster,
-    Request, RequestError, Returned, Schedule, Sessions, System, Target, Watcher, record_with,
+    Request, RequestError, Returned, Schedule, Sessions, System, Target, Watcher, bank,
+    record_with,
 };

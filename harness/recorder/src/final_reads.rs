@@ -2,10 +2,13 @@
 //! again. Real and simulated clusters share this module.
 
 use crate::transaction::Transaction;
-use crate::{Call, Object, Outcome, Output, Plan, Request, Returned};
+use crate::{Call, Outcome, Output, Plan, Request, Returned};
 
 /// Time in nanoseconds that nodes get to recover from the last fault.
 pub(crate) const RECOVERY: u64 = 15_000_000_000;
+
+/// Time in nanoseconds that replicas which may lag get to agree, after the last fault and the last write, as in Maelstrom.
+pub(crate) const CONVERGENCE: u64 = 10_000_000_000;
 
 /// Time in nanoseconds for which a read is tried again after that. The followers of some systems refuse all reads.
 const PATIENCE: u64 = 1_000_000_000;
@@ -43,11 +46,7 @@ pub(crate) fn read_all(
     output: &Output,
     recovered: u64,
 ) -> Result<(), String> {
-    let call = match plan.object {
-        Object::Register => Call::Read,
-        Object::Set => Call::Elements,
-        Object::Queue => Call::Dequeue,
-    };
+    let call = plan.object.observation();
     for (key, changes) in output.journal.changed_keys() {
         let request = match plan.transactions {
             Some(keys) => Request::of_transaction(Transaction::reading(keys, key)),
@@ -56,7 +55,9 @@ pub(crate) fn read_all(
         // A faulty queue may never become empty.
         for _ in 0..=changes {
             let reply = until_answered(reader, request, output, recovered)?;
-            if request.call.is_read() || !matches!(reply, Outcome::Ok(Returned::Number(_), _)) {
+            if request.call != Call::Dequeue
+                || !matches!(reply, Outcome::Ok(Returned::Number(_), _))
+            {
                 break;
             }
         }

@@ -148,13 +148,21 @@ pub(crate) struct Header {
     pub(crate) object: &'static str,
     pub(crate) failed_cas: &'static str,
     pub(crate) versions: Option<&'static str>,
+    /// The total of a bank. Other objects begin without a value.
+    pub(crate) initial: Option<i64>,
     /// Planned end of the workload.
     pub(crate) until: u64,
 }
 
 impl Default for Header {
     fn default() -> Header {
-        Header { object: "cas-register", failed_cas: "observed", versions: None, until: 0 }
+        Header {
+            object: "cas-register",
+            failed_cas: "observed",
+            versions: None,
+            initial: None,
+            until: 0,
+        }
     }
 }
 
@@ -163,7 +171,7 @@ impl Journal {
     /// operating system at once, so that no line is lost if this program is killed.
     pub(crate) fn open(
         directory: &Path,
-        Header { object, failed_cas, versions, until }: Header,
+        Header { object, failed_cas, versions, initial, until }: Header,
         is_buffered: bool,
         progress: &Arc<Progress>,
     ) -> Result<Journal, Error> {
@@ -182,8 +190,9 @@ impl Journal {
             shared,
         };
         let versions = versions.map(|name| format!(",\"versions\":\"{name}\"")).unwrap_or_default();
+        let initial = serde_json::Value::from(initial);
         journal.add_operation(&format!(
-            "{{\"schema\":1,\"object\":\"{object}\",\"initial\":null,\"clock\":\"ns\",\
+            "{{\"schema\":1,\"object\":\"{object}\",\"initial\":{initial},\"clock\":\"ns\",\
              \"nil_read\":\"value\",\"failed_cas\":\"{failed_cas}\"{versions},\"until\":{until}}}\n"
         ));
         journal.flush()?;
@@ -376,7 +385,13 @@ fn begun(Called { process, request, .. }: &Called, results: &[Returned]) -> Stri
         }
         Call::Cas(expected, value) => write!(line, ",\"value\":[{expected},{value}]"),
         Call::Delete => write!(line, ",\"value\":null"),
-        Call::Read | Call::Elements | Call::Dequeue | Call::Transaction(_) => Ok(()),
+        Call::Transfer(transfer) => write!(line, ",\"value\":{}", serde_json::json!(transfer)),
+        Call::Read
+        | Call::Elements
+        | Call::Dequeue
+        | Call::Generate
+        | Call::Balances
+        | Call::Transaction(_) => Ok(()),
     };
     line
 }

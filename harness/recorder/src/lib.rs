@@ -69,6 +69,7 @@
 //!   few commands, while the crate depends on about forty others, only to parse addresses.
 
 mod access;
+pub mod bank;
 mod credentials;
 mod demonstration;
 mod environment;

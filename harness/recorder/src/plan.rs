@@ -6,7 +6,7 @@ use formats::passwords::Passwords;
 use serde::{Deserialize, Serialize};
 
 use crate::links::MOST_NODES;
-use crate::{Credentials, Error, Fault, Schedule, TRANSACTIONS, TransactionKeys, Watcher};
+use crate::{Call, Credentials, Error, Fault, Schedule, TRANSACTIONS, TransactionKeys, Watcher};
 
 /// Largest number of clients. Each is a thread, with a connection to each node that it uses.
 const MOST_CLIENTS: usize = 512;
@@ -86,6 +86,8 @@ pub struct Plan {
     pub secret_variables: Vec<String>,
     /// Whether clients go to another node if theirs refuses, so that only the leader has to answer.
     pub clients_move: bool,
+    /// Whether replicas may lag, so that the final reads have to wait for them.
+    pub may_lag: bool,
     /// Present if the recording is a run of a search.
     pub variation: Option<Variation>,
 }
@@ -109,11 +111,16 @@ pub enum Object {
     Set,
     /// Queues with the operations enqueue and dequeue.
     Queue,
+    /// One source of identifiers, with the operation generate.
+    UniqueIds,
+    /// One [bank](crate::bank), with the operations transfer, and read of all balances.
+    Bank,
 }
 
 impl Object {
     /// All types, in the order of the help text.
-    pub const ALL: [Object; 3] = [Object::Register, Object::Set, Object::Queue];
+    pub const ALL: [Object; 5] =
+        [Object::Register, Object::Set, Object::Queue, Object::UniqueIds, Object::Bank];
 
     /// Returns the name on the command line.
     #[must_use]
@@ -122,6 +129,8 @@ impl Object {
             Object::Register => "register",
             Object::Set => "set",
             Object::Queue => "queue",
+            Object::UniqueIds => "unique-ids",
+            Object::Bank => "bank",
         }
     }
 
@@ -131,8 +140,23 @@ impl Object {
     pub fn judged_as(self) -> &'static str {
         match self {
             Object::Register => "cas-register",
-            Object::Set => "set",
-            Object::Queue => "queue",
+            other => other.name(),
+        }
+    }
+
+    /// Whether a recording has many objects of this type, each under a key of its own, and is checked for an order.
+    pub(crate) fn has_many_keys(self) -> bool {
+        !matches!(self, Object::UniqueIds | Object::Bank)
+    }
+
+    /// Returns the call that shows the state of an object.
+    pub(crate) fn observation(self) -> Call {
+        match self {
+            Object::Register => Call::Read,
+            Object::Set => Call::Elements,
+            Object::Queue => Call::Dequeue,
+            Object::UniqueIds => Call::Generate,
+            Object::Bank => Call::Balances,
         }
     }
 }

@@ -87,6 +87,7 @@ impl<'a> Prepared<'a> {
             object,
             failed_cas: system.failed_cas(),
             versions: system.versions(),
+            initial: (plan.object == crate::Object::Bank).then_some(crate::bank::TOTAL),
             until: plan.duration.as_nanos() as u64,
         };
         let begin = || -> Result<Journal, Error> {

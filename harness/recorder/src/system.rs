@@ -161,6 +161,7 @@ pub trait System: Sync {
             join_command: None,
             secret_variables: Vec::new(),
             clients_move: false,
+            may_lag: false,
             variation: None,
         }
     }

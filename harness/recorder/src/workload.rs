@@ -6,6 +6,7 @@ use std::ops::RangeInclusive;
 use std::time::Duration;
 
 use crate::Object;
+use crate::bank::Transfer;
 use crate::streams;
 use crate::transaction::{STEPS, Step, Transaction, TransactionKeys};
 
@@ -45,8 +46,11 @@ impl Request {
 
     /// Whether the operation is a write that has succeeded with this outcome.
     pub(crate) fn is_acknowledged_by(&self, outcome: &Outcome) -> bool {
-        !self.call.is_read()
-            && matches!(outcome, Outcome::Ok(Returned::Nothing | Returned::Steps(_), _))
+        match outcome {
+            Outcome::Ok(Returned::Nothing | Returned::Steps(_), _) => !self.call.is_read(),
+            Outcome::Ok(..) => self.call == Call::Generate,
+            Outcome::Failed(..) | Outcome::Unknown(_) => false,
+        }
     }
 }
 
@@ -67,6 +71,12 @@ pub enum Call {
     Enqueue(i64),
     /// Removes the first value of a queue.
     Dequeue,
+    /// Returns a number that no other such call returns.
+    Generate,
+    /// Moves money in the bank. It fails if the paying account has too little.
+    Transfer(Transfer),
+    /// Reads the balances of all accounts of the bank.
+    Balances,
     /// Removes a register. Recordings show this as a write of null. Only built-in systems get this call.
     Delete,
     /// Runs several steps at once. Only built-in systems get this call.
@@ -78,7 +88,9 @@ impl Call {
     #[must_use]
     pub fn name(self) -> &'static str {
         match self {
-            Call::Read | Call::Elements => "read",
+            Call::Read | Call::Elements | Call::Balances => "read",
+            Call::Generate => "generate",
+            Call::Transfer(_) => "transfer",
             Call::Write(_) | Call::Delete => "write",
             Call::Transaction(_) => "txn",
             Call::Cas(..) => "cas",
@@ -93,7 +105,7 @@ impl Call {
     pub fn is_read(self) -> bool {
         match self {
             Call::Transaction(transaction) => transaction.is_read(),
-            call => matches!(call, Call::Read | Call::Elements),
+            call => matches!(call, Call::Read | Call::Elements | Call::Balances),
         }
     }
 }
@@ -105,7 +117,8 @@ pub enum Outcome {
     /// The operation took effect. The fields are its return value, and the version of the object.
     Ok(Returned, Option<u64>),
     /// A compare-and-set had no effect, because it found another value. The fields are this value, or
-    /// [`Returned::Nothing`] if the system does not return it, and the version of the object.
+    /// [`Returned::Nothing`] if the system does not return it, and the version of the object. A transfer for which
+    /// there is too little money fails likewise.
     Failed(Returned, Option<u64>),
     /// The client does not know whether the operation took effect. The text is the error that the client
     /// received instead of an answer.
@@ -121,7 +134,7 @@ pub enum Returned {
     Absent,
     /// A single value.
     Number(i64),
-    /// All elements of a set.
+    /// All elements of a set, or the balances of a bank.
     Numbers(Vec<i64>),
     /// The result of each step of a transaction that has committed.
     Steps(Vec<Returned>),
@@ -211,7 +224,7 @@ impl Workload {
         if let Some(keys) = keys {
             return Request::of_transaction(Transaction { keys, steps: self.next_steps(now) });
         }
-        let key = self.key(now);
+        let key = if self.object.has_many_keys() { self.key(now) } else { 0 };
         if self.seen.len() as u64 > 4 * self.keys {
             self.seen.retain(|known, _| *known + self.keys >= key);
         }
@@ -227,6 +240,9 @@ impl Workload {
             Object::Set => Call::Add(self.value()),
             Object::Queue if is_read => Call::Dequeue,
             Object::Queue => Call::Enqueue(self.value()),
+            Object::UniqueIds => Call::Generate,
+            Object::Bank if is_read => Call::Balances,
+            Object::Bank => Call::Transfer(Transfer::random(&mut self.random)),
         };
         Request { key, call }
     }
@@ -287,6 +303,7 @@ fn keys_at_a_time(object: Object, rate: u32) -> u64 {
     let of_a_key = match object {
         Object::Queue => OPERATIONS_OF_A_QUEUE,
         Object::Register | Object::Set => OPERATIONS_OF_A_KEY,
+        Object::UniqueIds | Object::Bank => return 1,
     };
     (u64::from(rate) * (LIFE_OF_A_KEY / 1_000_000_000) / of_a_key).max(1)
 }

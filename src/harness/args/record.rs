@@ -60,7 +60,8 @@ pub(crate) struct RecordArgs {
     /// How clients read; the modes of each system are listed below
     #[arg(long, value_name = "MODE")]
     pub(crate) reads: Option<String>,
-    /// The object that clients use: register, set, queue, transactions [default: register]
+    /// The object that clients use: register, set, queue, unique-ids, bank, transactions [default: register, or the
+    /// object of --level]
     #[arg(long, value_name = "OBJECT")]
     pub(crate) object: Option<String>,
     /// The node that a client calls. pinned: always the same one. roaming: a random one for each operation.

@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use consistency::workloads;
 use recorder::seeded::{Parameter, Recipe, SearchSpace};
 use recorder::{
     Demonstration, Fault, FaultPattern, Object, Plan, ReadMode, Schedule, Sessions, System,
@@ -13,6 +14,10 @@ use registry::NETWORKS;
 use super::unknown;
 use crate::harness::args::{RecordArgs, fault_names, object_names};
 use crate::shared::runtime::error::{self, Failure};
+
+/// The levels that are about the end, for which replicas need time.
+const LAGGING: [workloads::Level; 3] =
+    [workloads::Level::Eventual, workloads::Level::AtLeastOnce, workloads::Level::ExactlyOnce];
 
 /// Name on the command line that stands for two kinds of faults: a node that cannot send to other nodes, and one
 /// that cannot receive from them. Each fault gets one of these kinds at random.
@@ -208,6 +213,7 @@ pub(super) fn plan(system: &dyn System, args: &RecordArgs) -> Result<(Plan, Vec<
         join_command: args.join_command.clone(),
         secret_variables: args.env.clone(),
         clients_move: clients_move(system, args),
+        may_lag: counted_level(args).is_some_and(|level| LAGGING.contains(&level)),
         ..defaults
     };
     check_supported(system, &plan)?;
@@ -279,13 +285,28 @@ fn reads(
     }
 }
 
+fn counted_level(args: &RecordArgs) -> Option<workloads::Level> {
+    workloads::Level::named(args.judging.level.as_deref()?)
+}
+
 fn object(
     system: &dyn System,
     args: &RecordArgs,
     demo: Option<&Demonstration>,
 ) -> Result<Object, Failure> {
+    let level = counted_level(args);
+    let has_level = |object: &Object| {
+        let levels =
+            workloads::Object::named(object.name()).map_or(&[][..], workloads::Object::levels);
+        level.is_none_or(|level| levels.contains(&level))
+    };
     let Some(name) = args.object.as_deref() else {
-        return Ok(demo.and_then(|demo| demo.object).unwrap_or(system.objects()[0]));
+        let mut usual =
+            demo.and_then(|demo| demo.object).into_iter().chain(system.objects().iter().copied());
+        return usual.find(has_level).ok_or_else(|| {
+            let level = args.judging.level.as_deref().unwrap_or_default();
+            usage(format!("no object of {} has the level {level}", system.name()))
+        });
     };
     find_named(&format!("object of {}", system.name()), name, &object_names(system), |name| name)?;
     // Transactions use their keys as often as operations on the first object do.

@@ -22,3 +22,4 @@ mod numbers;
 mod object_states;
 mod own_models;
 mod previous_values_and_versions;
+mod workloads;

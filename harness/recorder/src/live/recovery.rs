@@ -45,7 +45,13 @@ pub(super) fn finish(injector: &mut FaultInjector<'_>, clients: &[Client<'_>]) {
     }
     output.progress.set_status("reading all keys");
     let is_search = injector.plan.variation.is_some();
-    if is_search || *injector.plan.reads == ReadMode::FINAL {
+    if injector.plan.may_lag {
+        let until = injector.clock.now() + final_reads::CONVERGENCE;
+        while injector.clock.now() < until && final_reads::are_due(output) {
+            std::thread::sleep(output.environment.poll_interval(50));
+            injector.notice_aborts();
+        }
+    } else if is_search || *injector.plan.reads == ReadMode::FINAL {
         let healed = injector.recovered.saturating_sub(final_reads::RECOVERY);
         let passed = Duration::from_nanos(injector.clock.now() - healed);
         std::thread::sleep(SETTLING_TIME.saturating_sub(passed));

@@ -11,8 +11,8 @@ pub use self::program::Program;
 use crate::live::preflight::at_each_node;
 use crate::live::{self, Launcher, Layout, Member, Server, Session, Setup, own_nodes};
 use crate::{
-    Call, Credentials, Error, Object, Outcome, Output, Plan, RecordedCluster, Request,
-    RequestError, Returned, System,
+    Call, Credentials, Error, Outcome, Output, Plan, RecordedCluster, Request, RequestError,
+    Returned, System,
 };
 
 /// Shortest time-out for a connection that only asks a node for its version or its role.
@@ -169,11 +169,7 @@ impl Server for OwnSystem<'_> {
         self.has_leader
             .fetch_or(without_panic(|| Ok(client.is_leader()))?.is_some(), Ordering::Relaxed);
         self.has_cas.fetch_and(without_panic(|| Ok(client.has_cas()))?, Ordering::Relaxed);
-        let call = match self.plan.object {
-            Object::Register => Call::Read,
-            Object::Set => Call::Elements,
-            Object::Queue => Call::Dequeue,
-        };
+        let call = self.plan.object.observation();
         // Uses a key that no operation uses, because a dequeue without an answer could still remove a value later.
         Checked(client).call(&Request { key: setup.keys, call }).map(drop)
     }
@@ -216,11 +212,17 @@ impl Session for Checked {
         match (request.call, without_panic(|| self.0.call(request))?) {
             (_, Outcome::Unknown(why)) => Err(RequestError::UnknownOutcome(why)),
             (
-                Call::Write(_) | Call::Cas(..) | Call::Add(_) | Call::Enqueue(_),
+                Call::Write(_)
+                | Call::Cas(..)
+                | Call::Add(_)
+                | Call::Enqueue(_)
+                | Call::Transfer(_),
                 Outcome::Ok(_, version),
             ) => Ok(Outcome::Ok(Nothing, version)),
             (Call::Read | Call::Dequeue, outcome @ Outcome::Ok(Absent | Number(_), _))
-            | (Call::Elements, outcome @ Outcome::Ok(Numbers(_), _))
+            | (Call::Generate, outcome @ Outcome::Ok(Number(_), _))
+            | (Call::Elements | Call::Balances, outcome @ Outcome::Ok(Numbers(_), _))
+            | (Call::Transfer(_), outcome @ Outcome::Failed(Nothing, _))
             | (Call::Cas(..), outcome @ Outcome::Failed(Nothing | Absent | Number(_), _)) => {
                 Ok(outcome)
             }

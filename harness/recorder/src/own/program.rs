@@ -198,7 +198,14 @@ impl Client for Conversation {
                 question["value"] = json!(value)
             }
             Call::Cas(expected, value) => question["value"] = json!([expected, value]),
-            Call::Read | Call::Elements | Call::Dequeue | Call::Delete | Call::Transaction(_) => {}
+            Call::Transfer(transfer) => question["value"] = json!(transfer),
+            Call::Read
+            | Call::Elements
+            | Call::Dequeue
+            | Call::Generate
+            | Call::Balances
+            | Call::Delete
+            | Call::Transaction(_) => {}
         }
         let answer = self.ask(&question)?;
         let result = || {
@@ -208,10 +215,15 @@ impl Client for Conversation {
                 .and_then(returned)
                 .ok_or_else(|| self.wrong(function, &answer.to_string(), why))
         };
-        let has_compared =
-            answer["type"] == "fail" && answer["error"].is_null() && answer.get("result").is_some();
-        if has_compared && matches!(request.call, Call::Cas(..)) {
-            return Ok(Outcome::Failed(result()?, None));
+        let has_compared = answer["type"] == "fail" && answer["error"].is_null();
+        match request.call {
+            Call::Cas(..) if has_compared && answer.get("result").is_some() => {
+                return Ok(Outcome::Failed(result()?, None));
+            }
+            Call::Transfer(_) if has_compared => {
+                return Ok(Outcome::Failed(Returned::Nothing, None));
+            }
+            _ => {}
         }
         success(&answer)?;
         Ok(Outcome::Ok(

@@ -231,7 +231,8 @@ impl<'a> SearchSpace<'a> {
         if self.is_free(Parameter::Object) && self.guarantees.has_all_objects {
             // Without reads, later writes would hide a lost one in a register.
             let least = usize::from(!self.has_reads());
-            recipe.object = pick(random, &self.system.objects()[least..]);
+            let objects = self.system.objects().iter().copied().filter(|one| one.has_many_keys());
+            recipe.object = pick(random, &Vec::from_iter(objects)[least..]);
             if self.has_reads() && random.bool() {
                 recipe.object = self.base.object;
                 recipe.transactions =

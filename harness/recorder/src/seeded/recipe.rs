@@ -59,6 +59,8 @@ pub struct Recipe {
     pub(super) secret_variables: Vec<String>,
     #[serde(default)]
     pub(super) clients_move: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) may_lag: bool,
     /// The client of the system `command`, with arguments.
     pub client: Vec<String>,
     /// Size in bytes at which any log ends the run.
@@ -99,6 +101,7 @@ impl Recipe {
             join_command: plan.join_command.clone(),
             secret_variables: plan.secret_variables.clone(),
             clients_move: plan.clients_move,
+            may_lag: plan.may_lag,
             client: Vec::new(),
             log_limit: None,
             fault_commands: [plan.fault_command.clone(), plan.heal_command.clone()],
@@ -185,6 +188,7 @@ impl Recipe {
             secret_variables: self.secret_variables.clone(),
             variation: self.variation.clone(),
             clients_move: self.clients_move,
+            may_lag: self.may_lag,
             ..system.default_plan()
         };
         let refusal = if system.is_embedded() {

@@ -107,7 +107,11 @@ impl Client {
             Call::Transaction(transaction) => {
                 Ok(Outcome::Ok(Returned::Steps(self.transact(&transaction)?), None))
             }
-            Call::Enqueue(_) | Call::Dequeue => Err("etcd has no queues".to_owned().into()),
+            Call::Enqueue(_)
+            | Call::Dequeue
+            | Call::Generate
+            | Call::Transfer(_)
+            | Call::Balances => Err("the client has only registers and sets".to_owned().into()),
         }
     }
 

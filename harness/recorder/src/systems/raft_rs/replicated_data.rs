@@ -1,8 +1,9 @@
-//! The replicated data: a register, a set, a queue and a list for every key. The module receives requests in the
+//! The replicated data: a register, a set, a queue and a list for every key, and one bank. The module receives requests in the
 //! order of the log, and knows nothing of the protocol.
 
 use std::collections::{BTreeMap, BTreeSet, HashSet, VecDeque};
 
+use crate::bank::{ACCOUNTS, OPENING_BALANCE, Transfer};
 use crate::transaction::Step;
 use crate::{Call, Outcome, Request, Returned};
 
@@ -13,6 +14,9 @@ pub(super) struct ReplicatedData {
     sets: BTreeMap<u64, BTreeSet<i64>>,
     queues: BTreeMap<u64, VecDeque<i64>>,
     lists: BTreeMap<u64, Vec<i64>>,
+    last_identifier: i64,
+    /// For each account of the bank, the sum of its transfers.
+    gains: [i64; ACCOUNTS],
     /// IDs of the operations that took effect, so that none takes effect twice. The log has a proposal twice
     /// if the network has duplicated its message.
     applied: HashSet<u64>,
@@ -61,7 +65,20 @@ impl ReplicatedData {
                 let results = transaction.steps.iter().map(|step| self.apply_step(step));
                 outcome = Outcome::Ok(Returned::Steps(results.collect()), None);
             }
-            Call::Read | Call::Elements => {}
+            Call::Generate => {
+                self.last_identifier += 1;
+                outcome = Outcome::Ok(Returned::Number(self.last_identifier), Some(index));
+            }
+            Call::Transfer(Transfer { from, amount, .. })
+                if OPENING_BALANCE + self.gains[from] < amount =>
+            {
+                outcome = Outcome::Failed(Returned::Nothing, Some(index));
+            }
+            Call::Transfer(Transfer { from, to, amount }) => {
+                self.gains[from] -= amount;
+                self.gains[to] += amount;
+            }
+            Call::Read | Call::Elements | Call::Balances => {}
         }
         outcome
     }
@@ -72,11 +89,15 @@ impl ReplicatedData {
             let results = transaction.steps.iter().map(|step| self.list(step));
             return Outcome::Ok(Returned::Steps(results.collect()), None);
         }
-        let returned = if request.call == Call::Elements {
-            let elements = self.sets.get(&request.key);
-            Returned::Numbers(elements.into_iter().flatten().copied().collect())
-        } else {
-            self.registers.get(&request.key).copied().into()
+        let returned = match request.call {
+            Call::Elements => {
+                let elements = self.sets.get(&request.key);
+                Returned::Numbers(elements.into_iter().flatten().copied().collect())
+            }
+            Call::Balances => {
+                Returned::Numbers(self.gains.map(|gain| OPENING_BALANCE + gain).into())
+            }
+            _ => self.registers.get(&request.key).copied().into(),
         };
         Outcome::Ok(returned, Some(index).filter(|index| *index > 0))
     }

@@ -4,6 +4,7 @@ use std::time::{Duration, Instant};
 
 use super::connection::{Connection, Reply};
 use super::routing::Router;
+use crate::bank::{ACCOUNTS, OPENING_BALANCE, Transfer};
 use crate::live::Session;
 use crate::{Call, Outcome, Request, RequestError, Returned};
 
@@ -11,6 +12,12 @@ use crate::{Call, Outcome, Request, RequestError, Returned};
 const CAS: &str = "local found = redis.call('GET', KEYS[1]) \
                    if found == ARGV[1] then redis.call('SET', KEYS[1], ARGV[2]) return {1, found} end \
                    return {0, found}";
+
+/// A transfer as a script, on a hash with the gain of each account. Takes two accounts, the amount and the opening balance,
+/// and returns whether there was enough money.
+const TRANSFER: &str = "if (redis.call('HGET', KEYS[1], ARGV[1]) or 0) + ARGV[4] < ARGV[3] + 0 then return 0 end \
+                        redis.call('HINCRBY', KEYS[1], ARGV[1], -ARGV[3]) \
+                        redis.call('HINCRBY', KEYS[1], ARGV[2], ARGV[3]) return 1";
 
 /// A session with Redis.
 pub(super) struct Client {
@@ -94,6 +101,12 @@ impl Client {
                 Outcome::Ok(Returned::Nothing, None)
             }
             Call::Dequeue => Outcome::Ok(ask(&["LPOP", &key])?.number()?.into(), None),
+            Call::Generate => match ask(&["INCR", &key])? {
+                Reply::Number(identifier) => Outcome::Ok(Returned::Number(identifier), None),
+                other => return Err(format!("unexpected answer {other:?}").into()),
+            },
+            Call::Transfer(one) => transfer(&key, one, &mut ask)?,
+            Call::Balances => balances(&key, &mut ask)?,
         };
         Ok(outcome)
     }
@@ -123,6 +136,37 @@ impl Client {
             .into()),
         }
     }
+}
+
+/// Sends a command, and returns its answer.
+type Ask<'a> = &'a mut dyn FnMut(&[&str]) -> Result<Reply, RequestError>;
+
+fn transfer(
+    key: &str,
+    Transfer { from, to, amount }: Transfer,
+    ask: Ask<'_>,
+) -> Result<Outcome, RequestError> {
+    let [from, to, amount, opening] =
+        [from as i64, to as i64, amount, OPENING_BALANCE].map(|one| one.to_string());
+    match ask(&["EVAL", TRANSFER, "1", key, &from, &to, &amount, &opening])? {
+        Reply::Number(1) => Ok(Outcome::Ok(Returned::Nothing, None)),
+        Reply::Number(0) => Ok(Outcome::Failed(Returned::Nothing, None)),
+        other => Err(format!("unexpected answer {other:?}").into()),
+    }
+}
+
+fn balances(key: &str, ask: Ask<'_>) -> Result<Outcome, RequestError> {
+    let accounts = Vec::from_iter((0..ACCOUNTS).map(|account| account.to_string()));
+    let words =
+        Vec::from_iter(["HMGET", key].into_iter().chain(accounts.iter().map(String::as_str)));
+    let Reply::List(gains) = ask(&words)? else {
+        return Err("the answer to HMGET is not a list".to_owned().into());
+    };
+    let mut balances = Vec::new();
+    for gain in gains {
+        balances.push(OPENING_BALANCE + gain.number()?.unwrap_or(0));
+    }
+    Ok(Outcome::Ok(Returned::Numbers(balances), None))
 }
 
 /// Returns the ID of a server's stream of replication, and its offset in it.

@@ -258,9 +258,13 @@ impl Client {
             Call::Delete | Call::Transaction(_) => Err(ZooKeeperError::Refused(
                 "the client neither deletes nor runs transactions".to_owned(),
             )),
-            Call::Enqueue(_) | Call::Dequeue => {
-                Err(ZooKeeperError::UnknownOutcome("ZooKeeper has no queues".to_owned()))
-            }
+            Call::Enqueue(_)
+            | Call::Dequeue
+            | Call::Generate
+            | Call::Transfer(_)
+            | Call::Balances => Err(ZooKeeperError::UnknownOutcome(
+                "the client has only registers and sets".to_owned(),
+            )),
         }
     }
 

@@ -23,6 +23,12 @@ impl Simulation<'_> {
                 self.end_step(step);
             }
         }
+        if reads && self.plan.may_lag {
+            let until = self.now + final_reads::CONVERGENCE;
+            while let Some(event) = self.advance(until) {
+                self.happen_after_workload(event);
+            }
+        }
         if reads {
             let (plan, output, recovered) = (self.plan, self.output, self.now + RECOVERY);
             let read = |node| {
@@ -32,6 +38,13 @@ impl Simulation<'_> {
             output.journal.read_finally(errors, crate::FinalReads::default(), &output.progress);
         }
         (0..self.steps.len()).for_each(|step| self.give_up(step));
+    }
+
+    /// Lets an event happen, unless it is a further call or fault.
+    fn happen_after_workload(&mut self, event: Event) {
+        if !matches!(event, Event::Call { .. } | Event::Moment(_)) {
+            self.happen(event);
+        }
     }
 }
 
@@ -57,9 +70,7 @@ impl Reader for AtNode<'_, '_> {
             {
                 reply.clone_from(outcome);
             }
-            if !matches!(event, Event::Call { .. } | Event::Moment(_)) {
-                simulation.happen(event);
-            }
+            simulation.happen_after_workload(event);
             if is_done {
                 break;
             }
