@@ -20,7 +20,7 @@
 
 use std::time::Duration;
 
-use consistency::judge::{firmly, judge_as};
+use consistency::judge::judge_as;
 use history::History;
 
 #[doc(inline)]
@@ -50,6 +50,5 @@ pub fn check(history: &mut History, limits: &Limits) -> Result<Judgement, Refusa
         weaker_time: EXPLAIN_TIME,
         attention: &Attention::default(),
     };
-    let judge = |history: &mut History| judge_as(OBJECTS, None, history, &options);
-    Ok(firmly(OBJECTS, None, history, &options, judge)?.1)
+    Ok(judge_as(OBJECTS, None, history, &options)?.1)
 }

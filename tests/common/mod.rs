@@ -1,5 +1,6 @@
 //! Finds and runs the programs under test.
 
+pub mod build_folder;
 #[cfg(target_os = "linux")]
 pub mod certificates;
 #[cfg(unix)]
@@ -18,7 +19,8 @@ pub mod shell;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 use std::sync::Once;
-use std::time::SystemTime;
+
+use self::build_folder::{libraries, written};
 
 /// Returns the path of the program `quorate`.
 pub fn quorate() -> PathBuf {
@@ -33,7 +35,7 @@ pub fn example(name: &str) -> PathBuf {
     let program = directory.join(name).with_extension(std::env::consts::EXE_EXTENSION);
     BUILD.call_once(|| {
         // Examples are linked after the library, so an older example contains an older library.
-        if written(&program) < newest_library() {
+        if written(&program) < libraries("quorate").first().and_then(|library| written(library)) {
             let optimised = directory.parent().is_some_and(|path| path.ends_with("release"));
             let profile = if optimised { "release" } else { "test" };
             // Builds the examples of the whole workspace, as `cargo test` does. If only one package were
@@ -46,21 +48,6 @@ pub fn example(name: &str) -> PathBuf {
         }
     });
     program
-}
-
-fn written(path: &Path) -> Option<SystemTime> {
-    path.metadata().and_then(|data| data.modified()).ok()
-}
-
-/// Returns when the library of this package was built last.
-fn newest_library() -> Option<SystemTime> {
-    let files = std::fs::read_dir(quorate().with_file_name("deps")).expect("a folder of libraries");
-    let paths = files.map(|file| file.expect("a file").path());
-    let is_library = |path: &PathBuf| {
-        let name = path.file_name().unwrap_or_default().to_string_lossy();
-        name.starts_with("libquorate-") && name.ends_with(".rlib")
-    };
-    paths.filter(is_library).filter_map(|path| written(&path)).max()
 }
 
 /// Runs a program in a directory. Its output is not a terminal.

@@ -66,6 +66,21 @@ fn a_cluster_without_seeded_bugs_is_linearizable_under_every_fault() {
 
 #[test]
 #[ignore = "slow"]
+fn counting_passes_a_correct_cluster_and_its_stale_reads() {
+    for options in [
+        "--level no-overdraft",
+        "--level unique",
+        "--level exactly-once",
+        "--level eventual --object set --bug stale-reads",
+    ] {
+        let arguments = format!("raft-rs --seconds 8 --validate {options}");
+        let (code, report, _) = record(&Vec::from_iter(arguments.split(' ')));
+        assert!(code == 0 && report["validation"]["engine"] == "counting", "{options}: {report}");
+    }
+}
+
+#[test]
+#[ignore = "slow"]
 fn seeded_bugs_make_recordings_not_linearizable() {
     for bug in ["vote-not-persisted", "acknowledged-entry-dropped", "stale-reads"] {
         let (code, report, _) =

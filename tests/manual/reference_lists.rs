@@ -53,6 +53,7 @@ fn the_reference_has_exactly_the_reasons_for_an_unknown_verdict() {
         names_in_method("traces/linearize/src/common/budget.rs", "impl Reason"),
         names_in_method("traces/consistency/src/judge/vacuous_verdicts.rs", "impl Unproved"),
         names_in_method("traces/consistency/src/isolation/report.rs", "fn reason("),
+        captured(&format!(r"\s\({NAME}, "), &read("traces/explanations/src/workloads.rs")),
         captured(
             &format!(r"Inconclusive \{{\s*name: {NAME}"),
             &(read("traces/history/src") + &read("traces/formats/src")),

@@ -54,7 +54,7 @@ fn a_broken_guarantee_is_the_verdict_in_every_form() {
 fn versions_are_one_counter_only_if_the_recording_says_so() {
     let text =
         std::fs::read_to_string(format!("{FOLDER}/recorded-revision/history.jsonl")).expect("text");
-    assert_eq!(report_on(&text).0, 0);
+    assert_eq!(report_on(&text).1["reason"], "no-read-answered");
     let (code, report) = report_on(&text.replacen('{', r#"{"versions":"zxid","#, 1));
     assert_eq!(
         (code, &report["findings"][0]["rows"][1]["text"]),

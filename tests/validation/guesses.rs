@@ -4,30 +4,15 @@ use std::path::{Path, PathBuf};
 
 use serde_json::{Value, json};
 
-use crate::common::{quorate, run};
+use super::case_tables::{assert_table_holds, validate};
 
 fn cases() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/recordings/guesses")
 }
 
-/// Returns the exit code, and the output in one line.
-fn validate(folder: &Path, arguments: &str) -> (i32, String) {
-    let command = format!("validate {arguments}");
-    let output = run(&quorate(), &Vec::from_iter(command.split_whitespace()), folder);
-    let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
-    (output.status.code().unwrap(), Vec::from_iter(text.split_whitespace()).join(" "))
-}
-
 #[test]
 fn each_guess_is_named_and_its_option_settles_it() {
-    let table = std::fs::read_to_string(cases().join("cases.md")).unwrap();
-    for row in table.lines().skip(2) {
-        let cells = Vec::from_iter(row.split('|').map(str::trim));
-        let (code, text) = validate(&cases(), &format!("{} --explain-time 1min", cells[1]));
-        assert!(code.to_string() == cells[2] && text.contains(cells[3]), "{row}\n{code}: {text}");
-        let hurried = validate(&cases(), &format!("{} --explain-time 0s", cells[1]));
-        assert_eq!(hurried.0, code, "{row}");
-    }
+    assert_table_holds(&cases());
 }
 
 #[test]
@@ -67,6 +52,25 @@ fn the_library_follows_the_rule_and_takes_meanings() {
     };
     assert!(matches!(answer(&[]), Answer::Weakened));
     assert!(matches!(answer(&["Namespace=key"]), Answer::Linearizable(_)));
+}
+
+#[test]
+fn the_judges_of_the_library_follow_the_rule() {
+    use consistency::OBJECTS;
+    use consistency::judge::{Answer, JudgeOptions, judge_as};
+    let source = formats::Source::open(&cases().join("judge-as.jsonl")).unwrap();
+    let mut history = formats::read([source], &formats::Options::default()).unwrap();
+    let (limits, attention) = Default::default();
+    let (level, time) = (linearize::Level::Linearizable, std::time::Duration::ZERO);
+    let options = JudgeOptions {
+        level,
+        limits: &limits,
+        core_time: time,
+        weaker_time: time,
+        attention: &attention,
+    };
+    let (_, judgement) = judge_as(OBJECTS, None, &mut history, &options).unwrap();
+    assert!(matches!(judgement.answer, Answer::Weakened));
 }
 
 /// An operation of a sequential run on four registers.
@@ -145,7 +149,7 @@ fn harmless_fields_change_nothing_and_a_hidden_key_accuses_nobody() {
                 fields["latency_ms"] = json!(random.u8(1..3));
                 fields["cost"] = json!(random.u8(1..100));
                 fields["ticket"] = json!(format!("t{index}"));
-                fields["host"] = json!(["a", "b"][random.usize(..2)]);
+                fields["host"] = json!(["a", "b"][usize::from(access.process) % 2]);
                 if access.is_write {
                     let own = accesses[..=index].iter().filter(|one| one.process == access.process);
                     fields["seq"] = json!(own.count());
@@ -166,7 +170,7 @@ fn harmless_fields_change_nothing_and_a_hidden_key_accuses_nobody() {
         }
         for (code, text) in [check(half, ""), check(whole, "")] {
             assert_eq!(code == 1, is_faulty, "seed {seed}: {text}");
-            assert!(code == 0 || text.contains("--field space=key"), "seed {seed}: {text}");
+            assert!(code != 3 || text.contains("--field space=key"), "seed {seed}: {text}");
         }
     }
 }
@@ -179,8 +183,9 @@ fn damaged_cases_cause_no_panic_with_or_without_meanings() {
     stated
         .outcomes
         .extend(["Status:0=ok", "e=absent", "Code:503=fail"].map(|one| one.parse().unwrap()));
-    for file in std::fs::read_dir(cases()).unwrap() {
-        let whole = std::fs::read_to_string(file.unwrap().path()).unwrap();
+    let paths = std::fs::read_dir(cases()).unwrap().map(|entry| entry.unwrap().path());
+    for file in paths.filter(|path| path.is_file()) {
+        let whole = std::fs::read_to_string(file).unwrap();
         let mut random = fastrand::Rng::with_seed(1);
         for options in [&stated, &formats::Options::default()].repeat(20) {
             let mut parts =

@@ -1,6 +1,7 @@
 //! The command `validate`, on histories, transactions and the logs of servers.
 
 mod anomalies;
+mod case_tables;
 mod counters;
 mod external_recordings;
 mod faulty_recordings;
@@ -17,3 +18,4 @@ mod server_procedures;
 mod transactions;
 mod unchecked;
 mod validate;
+mod workloads;

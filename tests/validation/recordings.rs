@@ -40,9 +40,9 @@ const VERDICTS: [(&str, &str, u64); 28] = [
     // Hundreds of operations have never returned.
     ("pending-528.jsonl.gz", "linearizable", 1704),
     ("pending-535.jsonl.gz", "linearizable", 1727),
-    ("two-runs", "linearizable", 1),
+    ("two-runs", "unknown", 1),
     ("two-runs/run-1.txt two-runs/run-2.txt --nil-read value", "not-linearizable", 3),
-    ("nil-after-write.edn", "linearizable", 2),
+    ("nil-after-write.edn", "unknown", 2),
     ("nil-after-write.edn --nil-read value", "not-linearizable", 2),
     ("nil-after-write.txt --nil-read value", "not-linearizable", 2),
     ("counter-advice.jsonl", "not-linearizable", 2),
@@ -101,14 +101,15 @@ fn explanations_name_the_cause_and_suggest_options_that_help() {
         "{swapped}"
     );
     assert_eq!(argument("not-fresh-keys.edn").1, "--any-initial");
-    assert_eq!(argument("appends.jsonl.gz").1, "--initial '\"\"'");
+    let doubt = report("appends.jsonl.gz").1["reason_text"].take();
+    assert!(doubt.as_str().is_some_and(|text| text.contains("--initial '\"\"'")), "{doubt}");
     let (lost, _) = argument("appends-lost.jsonl.gz --initial \"\"");
     assert!(lost.contains("the same beginning that continue differently"), "{lost}");
 }
 
 #[test]
 fn reads_of_nil_are_counted_and_also_judged_strictly() {
-    let (_, judged, _) = report("nil-after-write.edn");
+    let (_, judged, _) = report("nil-read.edn");
     assert_eq!(judged["nil_reads"]["count"], 1);
     assert_eq!(judged["nil_reads"]["strict_verdict"], "not-linearizable");
 }

@@ -82,7 +82,7 @@ fn recordings_that_were_judged_wrongly_have_the_right_verdict() {
                 1,
                 "(--failed-cas absent), the recording is linearizable",
             ),
-            ("nil-read.txt", 0, strictly),
+            ("nil-read.txt", 3, "every read returned nil"),
             ("nil-read.edn", 0, strictly),
             ("nil-read.edn --level sequential", 0, "(--nil-read value), the verdict is the same"),
             (
@@ -196,7 +196,7 @@ fn a_recording_that_is_incomplete_or_ambiguous_or_empty_is_unknown() {
             ("one.json", 3, "name the directory of the report"),
             ("go.json", 3, "as in --op-numbers"),
             ("go.json --op-numbers get,put,cas", 1, "cas 3 → 4, failed"),
-            ("go.json --op-numbers get,put,transfer", 2, "`transfer` is not a known function"),
+            ("go.json --op-numbers get,put,withdraw", 2, "`withdraw` is not a known function"),
             ("zero.edn", 3, "proves nothing"),
             ("zero.edn --initial 1", 1, "not linearizable"),
             ("invented.edn", 1, "not linearizable"),
@@ -214,7 +214,7 @@ fn a_recording_that_is_incomplete_or_ambiguous_or_empty_is_unknown() {
 #[test]
 fn a_convention_that_decides_the_verdict_is_named_in_every_output() {
     let both = "0\t:invoke\t:write\t1\n0\t:ok\t:write\t1\n0\t:invoke\t:cas\t[1 2]\n0\t:fail\t:cas\t[1 2]\n\
-                0\t:invoke\t:read\tnil\n0\t:ok\t:read\tnil\n";
+                0\t:invoke\t:read\tnil\n0\t:ok\t:read\tnil\n0\t:invoke\t:read\tnil\n0\t:ok\t:read\t1\n";
     let folder = folder(&[("both.txt", both), ("cas.txt", &text_of("cas-same-value.txt"))]);
     let depends_on = |arguments| report(folder.path(), arguments)["depends_on"].take();
     assert_eq!(depends_on("both.txt"), json!(["--nil-read value", "--failed-cas observed"]));

@@ -67,7 +67,7 @@ fn a_broken_consistency_level_is_explained_by_operations() {
     assert_eq!(judged["weaker"]["read-your-writes"], "broken");
     assert_eq!(judged["weaker"]["monotonic-reads"], "kept");
 
-    let (code, text) = quorate(folder.path(), "validate lost.jsonl --level eventual");
+    let (code, text) = quorate(folder.path(), "validate lost.jsonl --level pram");
     assert!(code == 2 && text.contains("writes-follow-reads"), "{text}");
     quorate(folder.path(), "generate --object queue --operations 9 --save queue.jsonl");
     let (code, text) = quorate(folder.path(), "validate queue.jsonl --level monotonic-reads");
@@ -111,7 +111,8 @@ fn the_worst_of_several_recordings_decides_the_exit_code() {
     let write = r#"{"process":0,"f":"write","value":1,"type":"ok","invoke":0,"return":1}"#;
     let stale = r#"{"process":1,"f":"read","result":0,"type":"ok","invoke":2,"return":3}"#;
     let lost = write.replace("\"ok\"", "\"info\"");
-    write_file(folder.path(), "d/a.jsonl", write);
+    let fresh = stale.replace(r#""result":0"#, r#""result":1"#);
+    write_file(folder.path(), "d/a.jsonl", &format!("{write}\n{fresh}"));
     write_file(folder.path(), "d/b.jsonl", &lost);
     let (code, judged) = report(folder.path(), "d");
     assert_eq!((code, &judged["verdict"]), (3, &"unknown".into()));
@@ -277,6 +278,8 @@ fn options_decide_the_meaning_of_keys_and_times() {
     assert_eq!(report(folder.path(), "pairs.edn --keys none").0, 0);
     write_file(folder.path(), "late.edn", &of("false"));
     let (code, _) = report(folder.path(), "late.edn --keys none --initial false");
+    assert_eq!(code, 3, "the times contradict the order of the lines");
+    let (code, _) = report(folder.path(), "late.edn --keys none --initial false --clock order");
     assert_eq!(code, 1, "the read came later, by the order of the lines");
     let by_time = "late.edn --keys none --initial false --clock time";
     let (code, judged) = report(folder.path(), by_time);
@@ -308,7 +311,7 @@ fn reading_a_value_that_was_never_written_breaks_every_level() {
     let (code, judged) = report(folder.path(), "made.jsonl --level sequential");
     assert_eq!((code, judged["broken_by"].as_array().map(Vec::len)), (1, Some(1)));
     // If neither an option nor the recording states the initial value, `validate` assumes one. A violation
-    // may only mean that this value is wrong, so the report suggests `--any-initial`.
+    // may only mean that this value is wrong, so the report suggests the one that was read.
     let read = |result: &str, at: u8| {
         let end = at + 1;
         format!(
@@ -317,7 +320,7 @@ fn reading_a_value_that_was_never_written_breaks_every_level() {
     };
     write_file(folder.path(), "seven.jsonl", &read("7", 1));
     let (code, text) = quorate(folder.path(), "validate seven.jsonl");
-    assert!(code == 1 && text.contains("with --any-initial"), "{text}");
+    assert!(code == 3 && text.contains("--initial '7'"), "{text}");
     // With the right initial value, the read is correct, but a recording without a write proves nothing. The
     // verdict is therefore "unknown".
     assert_eq!(quorate(folder.path(), "validate seven.jsonl --initial 7").0, 3);
@@ -416,7 +419,6 @@ fn a_read_of_null_means_an_empty_collection() {
         write_file(folder.path(), "nil.jsonl", &lines);
         assert_eq!(report(folder.path(), "nil.jsonl").0, 1, "{object}");
         let (code, judged) = report(folder.path(), "nil.jsonl --nil-read wildcard");
-        let strictly = &judged["nil_reads"]["strict_verdict"];
-        assert_eq!((code, strictly), (0, &"not-linearizable".into()), "{object}");
+        assert_eq!((code, &judged["reason"]), (3, &"no-read-answered".into()), "{object}");
     }
 }

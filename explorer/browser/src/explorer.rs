@@ -21,9 +21,9 @@ pub fn program() -> &'static Path {
 }
 
 fn build() -> PathBuf {
-    // The path of this test program is target/<profile>/deps/<name>.
+    // The path of this test program is target/<profile>/build/<package>/<hash>/out/<name>.
     let test = std::env::current_exe().expect("the path of the running test program is known");
-    let folder = test.ancestors().nth(2).expect("a profile");
+    let folder = test.ancestors().nth(5).expect("a profile");
     let mut command = Command::new(env!("CARGO"));
     command.args(["build", "--quiet", "--locked", "--package", "quorate", "--bin", "quorate"]);
     if folder.ends_with("release") {

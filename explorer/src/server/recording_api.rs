@@ -67,7 +67,7 @@ pub(super) fn judged(
             history::Format::named(name).ok_or_else(|| Problem::unknown("format", name, names))
         })
         .transpose()?;
-    let options = formats::Options { format, keeps_times: true, ..formats::Options::default() };
+    let options = formats::Options { format, ..formats::Options::default() };
     let name = recording.name.as_deref().unwrap_or("the recording");
     // A small file may unpack to any size.
     let meter = base::limits::Meter::start(Some(JUDGING_TIME_LIMIT), all.config.memory);

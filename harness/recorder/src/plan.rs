@@ -6,7 +6,7 @@ use formats::passwords::Passwords;
 use serde::{Deserialize, Serialize};
 
 use crate::links::MOST_NODES;
-use crate::{Call, Credentials, Error, Fault, Schedule, TRANSACTIONS, TransactionKeys, Watcher};
+use crate::{Credentials, Error, Fault, Schedule, TRANSACTIONS, TransactionKeys, Watcher};
 
 /// Largest number of clients. Each is a thread, with a connection to each node that it uses.
 const MOST_CLIENTS: usize = 512;
@@ -147,17 +147,6 @@ impl Object {
     /// Whether a recording has many objects of this type, each under a key of its own, and is checked for an order.
     pub(crate) fn has_many_keys(self) -> bool {
         !matches!(self, Object::UniqueIds | Object::Bank)
-    }
-
-    /// Returns the call that shows the state of an object.
-    pub(crate) fn observation(self) -> Call {
-        match self {
-            Object::Register => Call::Read,
-            Object::Set => Call::Elements,
-            Object::Queue => Call::Dequeue,
-            Object::UniqueIds => Call::Generate,
-            Object::Bank => Call::Balances,
-        }
     }
 }
 

@@ -20,6 +20,19 @@ const OPERATIONS_OF_A_KEY: u64 = 200;
 /// The same for a queue, for which operations with unknown outcomes make the check much harder.
 const OPERATIONS_OF_A_QUEUE: u64 = 50;
 
+impl Object {
+    /// Returns the call that shows the state of an object.
+    pub(crate) fn observation(self) -> Call {
+        match self {
+            Object::Register => Call::Read,
+            Object::Set => Call::Elements,
+            Object::Queue => Call::Dequeue,
+            Object::UniqueIds => Call::Generate,
+            Object::Bank => Call::Balances,
+        }
+    }
+}
+
 /// An operation and the key on which it is called.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Request {

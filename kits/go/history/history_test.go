@@ -216,3 +216,10 @@ func TestAViolationFailsTheTestWithAPage(t *testing.T) {
 		history.Validate(t, counter, []history.Operation{adds(1, 0, 0, 1), adds(2, 0, 2, 3)}, "--explain-time=1min")
 	}).Fails("history: not linearizable", "These 2 operations", `state 1 refused \{key:x amount:2\} -> 0`, "counterexample.html")
 }
+
+func TestTheJSONHasTheValuesOfTheUser(t *testing.T) {
+	kittest.Run(t, func() {
+		t.Chdir(t.TempDir())
+		history.Validate(t, counter, []history.Operation{adds(1, 0, 0, 1), adds(2, 70, 2, 3)}, "--format=json")
+	}).Fails(`"value": "\{key:x amount:2\}"`, `"result": 70`)
+}

@@ -19,6 +19,9 @@ import (
 // Answers wait no longer than this for those behind them, so that the program knows which step hangs.
 const longestDelay = 20 * time.Millisecond
 
+// Keeps an answer far below the program's limit for a line.
+const longestText = 10_000
+
 const changedState = "a state has changed, to %s. Step must copy a map or a slice before it changes it, also before append"
 
 // A server answers the requests of the program, in which numbers stand for states and calls.
@@ -90,6 +93,9 @@ func (s *server) answer(request, to []byte) (answer []byte) {
 		return s.introduce(number(request, `"input":`), to)
 	case bytes.HasPrefix(request, []byte(`{"do":"describe"`)):
 		return withText(to, `"text":`, s.describe(s.states.all[number(request, `"state":`)].value))
+	case bytes.HasPrefix(request, []byte(`{"do":"original"`)):
+		call := s.calls[number(request, `"input":`)]
+		return fmt.Appendf(to, `"original":{"input":%s,"output":%s}`, asJSON(call.input), asJSON(call.output))
 	case bytes.HasPrefix(request, []byte(`{"do":"begin"`)):
 		return withNumber(to, `"pending":true,"chains":true,"state":`, s.states.number(s.model.Init()))
 	}
@@ -169,8 +175,7 @@ func withNumber(to []byte, name string, value int) []byte {
 }
 
 func withText(to []byte, name, text string) []byte {
-	const longest = 10_000
-	to, text = append(to, name...), text[:min(len(text), longest)]
+	to, text = append(to, name...), text[:min(len(text), longestText)]
 	for _, character := range []byte(text) {
 		if character < ' ' || character > '~' || character == '"' || character == '\\' {
 			quoted, _ := json.Marshal(text)
@@ -178,4 +183,13 @@ func withText(to []byte, name, text string) []byte {
 		}
 	}
 	return append(append(append(to, '"'), text...), '"')
+}
+
+// asJSON returns a value in JSON, or in words if it has no such form, hides all its fields or is too long.
+func asJSON(value any) []byte {
+	encoded, err := json.Marshal(value)
+	if err != nil || string(encoded) == "{}" || len(encoded) > longestText {
+		return withText(nil, "", plain(value))
+	}
+	return encoded
 }

@@ -1,5 +1,6 @@
 """Answers the program's requests with a user's model. The states stay here, and numbers stand for them."""
 
+import contextlib
 import json
 import traceback
 from collections import Counter
@@ -54,7 +55,13 @@ class Answerer:
         self.keys: dict[Hashable, Any] = {}
 
     def answer_all(self, requests: Iterable[bytes], answers: IO[bytes]) -> None:
-        verbs = {"begin": self.begin, "operation": self.introduce, "step": self.step, "describe": self.describe}
+        verbs = {
+            "begin": self.begin,
+            "operation": self.introduce,
+            "step": self.step,
+            "describe": self.describe,
+            "original": self.original,
+        }
         for line in requests:
             try:
                 request = json.loads(line.decode())
@@ -106,6 +113,12 @@ class Answerer:
     def describe(self, request: Fields) -> Fields:
         return {"text": printable(repr(self.states.values[request["state"]][0]))}
 
+    def original(self, request: Fields) -> Fields:
+        if self.calls is None:
+            return {}
+        (input, output), _ = self.call(request)
+        return {"original": {"input": for_json(input), "output": None if output is UNKNOWN else for_json(output)}}
+
     def call(self, request: Fields) -> tuple[Any, Hashable]:
         if self.calls is not None:
             return self.calls[int(request["input"])]
@@ -122,3 +135,11 @@ class Answerer:
 
 def printable(text: str) -> str:
     return text[:LONGEST_TEXT].encode(errors="backslashreplace").decode()
+
+
+def for_json(value: Any) -> Any:
+    """Returns a value as JSON has it, or its `repr` if it has no such form or is too long for an answer."""
+    with contextlib.suppress(TypeError, ValueError, RecursionError):
+        if len(json.dumps(value, allow_nan=False, ensure_ascii=False).encode()) <= LONGEST_TEXT:
+            return value
+    return printable(repr(value))

@@ -5,6 +5,7 @@ import collections
 import dataclasses
 import enum
 import itertools
+import json
 import subprocess
 import sys
 import threading
@@ -198,3 +199,16 @@ def test_states_are_merged_only_if_they_look_alike():
 
     first, second = list(map(frozen, values())), list(map(frozen, values()))
     assert first == second and len(set(first)) == len(first)
+
+
+def test_the_json_has_the_values_of_the_user():
+    class Register:
+        initial = None
+
+        def step(self, state, input, output):
+            return (True, input["put"]) if "put" in input else (output == state, state)
+
+    history = in_sequence(({"put": "apple"}, "stored"), ({"put": b"pear"}, None), ({}, "apple"))
+    text = report(quorate.Violation, history, Register, "--format=json", "--explain-time=1min")
+    core = json.JSONDecoder().raw_decode(text)[0]["core"]["operations"]
+    assert [(one["value"], one["result"]) for one in core][-2:] == [("{'put': b'pear'}", None), ({}, "apple")]

@@ -170,9 +170,7 @@ fn judge_firmly(plan: &Plan, mut history: History) -> Result<View, Failure> {
         // No engine runs on a history in doubt.
         return judge(&Plan { time_limit: None, ..plan.clone() }, history);
     }
-    let notices = guesses.notices(&retrial(plan, plan.explain_time(took)));
     drop(guesses);
-    history.notices.extend(notices);
     Ok(view)
 }
 

@@ -43,7 +43,7 @@ pub(super) fn judge(
 }
 
 /// Finds the states before a violation, and then its core. The verdict `took` this long.
-pub(super) fn explain(plan: &Plan, judged: &mut Operations, took: Duration) {
+pub(super) fn explain(model: &OwnModel, plan: &Plan, judged: &mut Operations, took: Duration) {
     let Operations { history, object, judgement, reason, remarks, .. } = judged;
     let Answer::NotLinearizable(core) = &judgement.answer else { return };
     // Finding the first operation that does not fit takes several searches like that of the verdict.
@@ -60,6 +60,9 @@ pub(super) fn explain(plan: &Plan, judged: &mut Operations, took: Duration) {
         if has_limit { time.saturating_sub(began.elapsed()) } else { usual + began.elapsed() };
     let options = plan.options(&limits, left);
     *reason = explanations::explain(judgement, *object, history, &options, describe);
+    if let Answer::NotLinearizable(core) = &judgement.answer {
+        model.restore_values(history, &core.operations);
+    }
 }
 
 /// Refuses the options that say what operations mean, which would have no effect.

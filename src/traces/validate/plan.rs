@@ -277,7 +277,6 @@ fn reading_options(context: &Context, args: &JudgingArgs) -> formats::Options {
         operation_numbers: args.op_numbers.clone(),
         fields: args.field.clone(),
         outcomes: args.outcome.clone(),
-        keeps_times: true,
         has_no_clock: args.clock == Some(ClockArg::None),
         counter: None,
     }

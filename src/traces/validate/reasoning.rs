@@ -15,8 +15,8 @@ use crate::traces::output::{Operations, Undone};
 
 /// Explains a verdict that `took` this long. Judges the weaker levels only if `shows_weaker`.
 pub(super) fn explain(plan: &Plan, judged: &mut Operations, took: Duration, shows_weaker: bool) {
-    progress::during("explaining the verdict", || match plan.model {
-        Some(_) => own_model::explain(plan, judged, took),
+    progress::during("explaining the verdict", || match &plan.model {
+        Some(model) => own_model::explain(model, plan, judged, took),
         None => add_reasons(plan, judged, took, shows_weaker),
     });
     let Operations { judgement, reason, remarks, .. } = judged;

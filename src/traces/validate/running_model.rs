@@ -51,6 +51,14 @@ impl OwnModel {
         Err(Failure { hint, ..Failure::new(Kind::Model, &failure.message) })
     }
 
+    /// Gives these operations of the last history the user's values, if a kit has sent numbers for them.
+    pub(super) fn restore_values(&self, history: &mut History, places: &[u32]) {
+        let last = *self.last.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(judge) = last.filter(|_| self.is_of_kit) {
+            judge.ask_for_originals(history, places);
+        }
+    }
+
     pub(super) fn judge_of(
         &self,
         history: &mut History,

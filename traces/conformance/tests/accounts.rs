@@ -333,3 +333,12 @@ fn a_reason_in_an_exception_has_the_time_of_the_line_above() {
     let account = judge("zab", &[log]).account.unwrap();
     assert_eq!(reigns(&account), ["server 1 led epoch 1 for at most 50 s, and lost its quorum"]);
 }
+
+#[test]
+fn a_leader_of_rqlite_hands_over_when_it_is_stopped() {
+    let account = excerpt("rqlite.log");
+    assert_eq!(
+        reigns(&account)[0],
+        "10.1.0.3:4002 led term 4 for 5 minutes, and handed over when it was stopped"
+    );
+}

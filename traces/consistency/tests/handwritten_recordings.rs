@@ -88,7 +88,11 @@ fn drains_take_all_elements_of_a_queue() {
         ("queue", false)
     );
     assert_eq!(drained(&[taken, ("drain", "null", "[1,2,3]")]), ("queue", false));
-    assert_eq!(drained(&[("drain", "null", "[]"), ("drain", "null", "null")]), ("queue", true));
+    assert_eq!(
+        drained(&[("drain", "null", "[3,2,1]"), ("drain", "null", "null")]),
+        ("queue", true)
+    );
+    assert_eq!(drained(&[taken, ("drain", "null", "[2]")]), ("queue", false));
     // A drain whose result is unknown may have taken all elements.
     let lost = "{\"process\":1,\"f\":\"drain\",\"type\":\"info\",\"invoke\":6}\n";
     let after = one_by_one(&[&puts[..], &[taken, taken, ("dequeue", "null", "null")]].concat());

@@ -28,75 +28,55 @@ impl<'a> WorkloadWords<'a> {
         };
         let values = listed(items.iter().map(|item| self.value(item)));
         let lacking = || listed(self.readers(&finding.lacking).into_iter());
-        match (finding.anomaly, object) {
+        let [elements_are, elements_were] =
+            [subject("element", "is", "are"), subject("element", "was", "were")];
+        let reads_have = subject("read", "has", "have");
+        let start = match (finding.anomaly, object) {
             (Anomaly::Lost, Object::Counter) => {
-                format!("Changes are lost, or counted twice: in the end, {}", self.counts(items))
+                let counts = self.counts(items);
+                return format!("Changes are lost, or counted twice: in the end, {counts}");
             }
             (Anomaly::Lost, Object::Register) => {
-                format!("{} lost for good: {values}", subject("acknowledged write", "is", "are"))
+                subject("acknowledged write", "is", "are") + " lost for good"
             }
-            (Anomaly::Lost, _) => format!("{} lost: {values}", subject("element", "is", "are")),
+            (Anomaly::Lost, _) => elements_are + " lost",
             (Anomaly::Diverged, Object::Counter) => {
-                format!("The nodes never agree, so some have lost changes: {}", self.counts(items))
+                let counts = self.counts(items);
+                return format!("The nodes never agree, so some have lost changes: {counts}");
             }
             (Anomaly::Diverged, Object::Register) => {
-                format!(
-                    "The nodes never agree: a write is lost at {}, where the final read has {values}",
-                    lacking()
-                )
+                let place = format!("{}, where the final read has {values}", lacking());
+                return format!("The nodes never agree: a write is lost at {place}");
             }
-            (Anomaly::Diverged, _) => format!(
-                "The nodes never agree: {} lost at {}, and not at others: {values}",
-                subject("element", "is", "are"),
-                lacking()
-            ),
+            (Anomaly::Diverged, _) => {
+                let nodes = lacking();
+                format!("The nodes never agree: {elements_are} lost at {nodes}, and not at others")
+            }
             (Anomaly::Unexpected, Object::Counter) => {
-                format!(
-                    "{} a count that no changes add up to: {values}",
-                    subject("read", "has", "have")
-                )
+                reads_have + " a count that no changes add up to"
             }
             (Anomaly::Unexpected, Object::Register) => {
-                format!(
-                    "{} read that nobody had written: {values}",
-                    subject("value", "was", "were")
-                )
+                subject("value", "was", "were") + " read that nobody had written"
             }
-            (Anomaly::Unexpected, _) => {
-                format!(
-                    "{} returned that nobody had added: {values}",
-                    subject("element", "was", "were")
-                )
-            }
-            (Anomaly::WrongTotal, _) => {
-                let total = items[0]
-                    .expected
-                    .map_or("the bank's".to_owned(), |(total, _)| total.to_string());
-                format!("{} another total than {total}: {values}", subject("read", "has", "have"))
-            }
-            (Anomaly::NegativeBalance, _) => {
-                format!("{} a negative balance: {values}", subject("read", "has", "have"))
-            }
+            (Anomaly::Unexpected, _) => elements_were + " returned that nobody had added",
+            (Anomaly::WrongTotal, _) => match items[0].expected {
+                Some((total, _)) => format!("{reads_have} another total than {total}"),
+                None => reads_have + " another total than the bank's",
+            },
+            (Anomaly::NegativeBalance, _) => reads_have + " a negative balance",
             (Anomaly::Duplicated, Object::UniqueIds) => {
-                format!(
-                    "{} given out more than once: {values}",
-                    subject("identifier", "was", "were")
-                )
+                subject("identifier", "was", "were") + " given out more than once"
             }
-            (Anomaly::Duplicated, _) => {
-                format!("{} delivered more than once: {values}", subject("element", "was", "were"))
+            (Anomaly::Duplicated, _) => elements_were + " delivered more than once",
+            (Anomaly::Unreceived, _) => {
+                subject("element", "may", "may") + " have gone to removals without an answer"
             }
-            (Anomaly::Late, Object::Set) => {
-                format!(
-                    "{} late{}: {values}",
-                    subject("element", "was", "were"),
-                    self.longest(items)
-                )
-            }
+            (Anomaly::Late, Object::Set) => elements_were + " late" + &self.longest(items),
             (Anomaly::Late, _) => {
-                format!("{} stale{}", subject("read", "was", "were"), self.longest(items))
+                return subject("read", "was", "were") + " stale" + &self.longest(items);
             }
-        }
+        };
+        format!("{start}: {values}")
     }
 
     /// Returns the nanoseconds for which a change was late at least, if the history has real times.

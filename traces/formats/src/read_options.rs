@@ -38,9 +38,6 @@ pub struct Options {
     pub fields: Vec<history::FieldMeaning>,
     /// Meanings of errors and statuses. The first that fits an operation counts.
     pub outcomes: Vec<history::OutcomeMeaning>,
-    /// Whether to keep the field `time` for display in files that are checked by the order of their lines; see
-    /// [`History::line_times`](history::History::line_times).
-    pub keeps_times: bool,
     /// Whether to trust only the order within each process, and no times.
     pub has_no_clock: bool,
     /// The counter from which all versions come, for a recording whose header does not name it.

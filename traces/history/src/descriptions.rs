@@ -2,11 +2,15 @@
 
 use std::ops::Range;
 
+use rustc_hash::FxHashMap;
+
 /// The words for each distinct operation by its number, in one allocation.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Descriptions {
     text: String,
     ranges: Vec<Range<usize>>,
+    /// The JSON objects with the `input` and `output` of some operations, for which a kit has sent only numbers.
+    pub originals: FxHashMap<u32, String>,
 }
 
 impl Descriptions {

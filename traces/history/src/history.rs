@@ -56,7 +56,7 @@ pub struct History {
     /// For the process and the call of a pending operation, the time at which its client gave up.
     pub given_up: FxHashMap<(u32, u64), u64>,
     /// For each position in the order of calls and returns, the field `time` of its line, if it has a valid one. Empty
-    /// unless the reader was asked to keep these times. They are only shown: no verdict depends on them.
+    /// if operations have their real times.
     pub line_times: Vec<Option<u64>>,
     /// For each operation, the line of its return, or 0. Empty if calls and returns share their lines.
     pub return_lines: Vec<u32>,
@@ -192,14 +192,24 @@ impl History {
     }
 
     /// Counts a line about which the user has to know `message`. `file` is an index into [`History::files`].
-    pub fn notice_line(&mut self, file: usize, line: u32, message: &str) {
-        match self.notices.iter_mut().find(|notice| notice.message == message) {
-            Some(notice) => notice.count += 1,
+    pub fn notice_line(&mut self, file: usize, line: u32, message: &str) -> &mut Notice {
+        let known = self.notices.iter().position(|notice| notice.message == message);
+        let notice = match known {
+            Some(index) => &mut self.notices[index],
             None => {
                 let file = self.files.get(file).map_or("", |span| &span.name).to_owned();
-                self.notices.push(Notice { message: message.to_owned(), file, line, count: 1 });
+                let message = message.to_owned();
+                self.notices.push_mut(Notice {
+                    message,
+                    file,
+                    line,
+                    count: 0,
+                    hides_answers: false,
+                })
             }
-        }
+        };
+        notice.count += 1;
+        notice
     }
 
     /// Returns the number of keys that are in use.

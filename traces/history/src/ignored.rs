@@ -1,6 +1,5 @@
 //! The values that readers have passed over, by operation. The module `guesses` finds out whether they matter.
 
-use std::collections::BTreeSet;
 use std::fmt;
 
 use base::spelling::letters;
@@ -15,12 +14,14 @@ pub const UNSTATED: &str = "unstated";
 pub struct Ignored {
     /// The unknown fields, with their values.
     pub fields: Vec<Field>,
-    /// Unknown fields in etcd's requests, which have no column because a request can be any number of operations.
-    pub options: BTreeSet<String>,
     /// The errors of operations that have failed or are pending.
     pub errors: Column,
     /// Whether the reader has chosen the outcomes of these operations. Otherwise, the recording states them.
     pub are_outcomes_assumed: bool,
+    /// Whether failed compare-and-sets are ignored, although neither the user nor the format's own tool says so.
+    pub is_failed_cas_assumed: bool,
+    /// Whether the order of the lines counts, although the user has not chosen it.
+    pub is_order_assumed: bool,
     /// Whether values were derived from other operations on their key, so that only a reader can change keys.
     pub are_values_derived: bool,
     /// The result of a read that finds no value.

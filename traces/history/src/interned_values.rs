@@ -195,6 +195,17 @@ impl Names {
         }
     }
 
+    /// Whether a value is nil, or what Go has in a variable that was never set.
+    #[must_use]
+    pub fn is_zero(&self, value: Value) -> bool {
+        match value {
+            Value::Nil | Value::Int(0) | Value::Bool(false) => true,
+            Value::Text(text) => self.text(text).is_empty(),
+            Value::List(list) => self.list(list).is_empty(),
+            Value::Int(_) | Value::Bool(true) => false,
+        }
+    }
+
     /// Returns the key with this number, as the value that names the key in the recording.
     #[must_use]
     pub fn key(&self, key: Key) -> Value {

@@ -15,7 +15,7 @@
 //!   understands.
 //! - [`ignored`] keeps the fields and errors that a reader has passed over, and [`unjudged_answers`] finds the results
 //!   that no built-in object checks. [`meanings`] applies what the user says about them, with `--field` and
-//!   `--outcome`. [`guesses`] tries the meanings that the user has not given.
+//!   `--outcome`. [`guesses`] tries the meanings that the user has not given, with the help of `rewrites.rs`.
 //!
 //! # Invariants
 //!
@@ -35,6 +35,7 @@ mod interned_values;
 pub mod meanings;
 mod operation;
 pub mod revisions;
+mod rewrites;
 pub mod steps;
 mod timeline;
 mod transactions;

@@ -18,7 +18,9 @@ pub fn is_of_lock(function: Function) -> bool {
 pub fn unjudged_answer(operation: &Operation, history: &History) -> Option<&'static str> {
     let message = match operation.function {
         Function::Write if !history.ignored.are_puts_explained => OF_WRITE,
-        Function::Delete => "answers of `delete` are not judged",
+        Function::Delete => {
+            "answers of `delete` are not judged, unless they say whether the key existed"
+        }
         // A number is the index in a log, which is checked.
         Function::Append if !matches!(operation.result, Value::Int(_)) => {
             "answers of `append` are not judged"
@@ -38,8 +40,10 @@ fn has_answer(operation: &Operation, names: &Names) -> bool {
         Value::Nil => false,
         result if result == operation.argument => false,
         _ if !matches!(operation.outcome, Outcome::Ok { .. }) => false,
+        Value::Bool(false) => true,
+        Value::Bool(true) if operation.function == Function::Delete => true,
         // In a register for truth values, `true` can be the previous value.
-        Value::Bool(_) => matches!(operation.argument, Value::Bool(_)),
+        Value::Bool(true) => matches!(operation.argument, Value::Bool(_)),
         Value::Text(text) => !names.text(text).trim_start_matches(':').eq_ignore_ascii_case("ok"),
         result => names.previous(result).is_none(),
     }

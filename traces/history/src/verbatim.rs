@@ -26,6 +26,14 @@ impl History {
         if let Value::Text(text) = argument { self.names.text(text) } else { "" }
     }
 
+    /// Returns a JSON object with the `input` and the `output` of an operation, as its user has them.
+    #[must_use]
+    pub fn original(&self, operation: &Operation) -> String {
+        let of_kit =
+            self.descriptions.as_ref().and_then(|all| all.originals.get(&number(operation)));
+        of_kit.cloned().unwrap_or_else(|| format!("{{{}}}", self.verbatim(operation.argument)))
+    }
+
     /// Describes an operation of a verbatim history, in its model's words if there are any.
     #[must_use]
     pub fn description(&self, operation: &Operation) -> Option<String> {

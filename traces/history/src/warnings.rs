@@ -84,6 +84,8 @@ pub struct Notice {
     pub line: u32,
     /// Number of times that the fact was seen.
     pub count: u64,
+    /// Whether the part that is not checked could show a violation, so that the history cannot pass.
+    pub hides_answers: bool,
 }
 
 impl fmt::Display for Notice {

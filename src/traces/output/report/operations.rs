@@ -137,8 +137,7 @@ impl OperationReport {
         let text = history.description(operation);
         let (argument, result) = if text.is_some() {
             // The operations of a user's model are kept as the user has written them.
-            let written = format!("{{{}}}", history.verbatim(operation.argument));
-            let written: Value = written.parse().unwrap_or_default();
+            let written: Value = history.original(operation).parse().unwrap_or_default();
             (written["input"].clone(), written["output"].clone())
         } else {
             let result = names.previous(operation.result).unwrap_or(operation.result);

@@ -24,26 +24,7 @@ pub enum Refusal {
     Misused(&'static str, Misuse),
 }
 
-/// Judges a recording by the object called `name`. Without a name, judges it by the object that the recording
-/// names, or else by the first of `objects` that allows all recorded operations. If the recording keeps the
-/// consistency level, but no write was acknowledged, the answer is
-/// [`Answer::Weakened`](super::Answer::Weakened), because a recording without writes proves nothing.
-///
-/// If a recording in Quorate's own format does not state an initial value, this function stores the value that
-/// it assumes, 0 or nil, in `history`.
-///
-/// # Errors
-/// Returns an error if there is no object with this name, or if no object allows all recorded operations.
-pub fn judge_as(
-    objects: &[&'static dyn Judge],
-    name: Option<&str>,
-    history: &mut History,
-    options: &JudgeOptions<'_>,
-) -> Result<(&'static dyn Judge, Judgement), Refusal> {
-    by_first_fitting(objects, name, history, &|object, history| object.judge(history, options))
-}
-
-/// Like [`judge_as`], but returns as soon as the verdict is known; see [`Judge::decide`].
+/// Like [`judge_as`](super::judge_as), but returns as soon as the verdict is known, see [`Judge::decide`], and leaves guesses to the caller.
 ///
 /// # Errors
 /// Returns an error if there is no object with this name, or if no object allows all recorded operations.
@@ -57,7 +38,7 @@ pub fn decide_as(
 }
 
 /// Calls `judge` with the object called `name`, or else with each fitting object until one allows the recording.
-fn by_first_fitting(
+pub(super) fn by_first_fitting(
     objects: &[&'static dyn Judge],
     name: Option<&str>,
     history: &mut History,
@@ -136,8 +117,13 @@ fn is_0_assumed(history: &History) -> bool {
 /// Whether a verdict says nothing about the recorded system, because no write was acknowledged.
 fn proves_nothing(history: &History, judgement: &Judgement) -> bool {
     let is_violated = matches!(judgement.answer, Answer::NotLinearizable(_) | Answer::Broken(_));
-    Evidence::of(history) != Evidence::Writes
-        && (holds(judgement) || is_violated && finds_only_nothing(history))
+    match Evidence::of(history) {
+        Evidence::Writes => false,
+        Evidence::WritesOnly | Evidence::NilReadsOnly => holds(judgement),
+        Evidence::Nothing | Evidence::ReadsOnly => {
+            holds(judgement) || is_violated && finds_only_nothing(history)
+        }
+    }
 }
 
 /// Whether the recording shows that registers were nil at first, and not 0 as usual: some operation found nil

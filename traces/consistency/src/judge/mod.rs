@@ -24,8 +24,8 @@ use history::{Function, History};
 use linearize::common::budget::Budget;
 use linearize::{Attention, Contradiction, Core, Level, Limits, Reason};
 
-pub use choose_object::{Refusal, as_transactions, decide_as, fitting, judge_as};
-pub use firm_verdicts::{firmly, is_explained};
+pub use choose_object::{Refusal, as_transactions, decide_as, fitting};
+pub use firm_verdicts::{firmly, is_explained, judge_as};
 pub use first_violation::first_violation;
 pub use initial_values::FirstValues;
 use numbered::Numbered;

@@ -2,7 +2,7 @@
 //! anything. If no write was acknowledged, a valid order of the operations says nothing about the recorded
 //! system.
 
-use history::{Function, History, NilRead, Operation, Outcome, Value};
+use history::{FailedCas, Function, History, NilRead, Operation, Outcome, Value};
 
 /// The kinds of operations that were acknowledged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -11,7 +11,11 @@ pub enum Evidence {
     Nothing,
     /// Some operations were acknowledged, but none that changes the object.
     ReadsOnly,
-    /// Some operations were acknowledged that change the object.
+    /// Some changes were acknowledged, but no answer says anything about the object.
+    WritesOnly,
+    /// Likewise, because all reads have returned nil, which may stand for any value.
+    NilReadsOnly,
+    /// Some operations were acknowledged that change the object, and some show it.
     Writes,
 }
 
@@ -22,7 +26,18 @@ impl Evidence {
         let mut told = history.operations.iter().filter(is_told);
         match told.next() {
             None => Evidence::Nothing,
-            Some(first) if changes(first) || told.any(changes) => Evidence::Writes,
+            Some(first) if changes(first) || told.any(changes) => {
+                let mut all = history.operations.iter();
+                if !history.revisions.watches.is_empty()
+                    || all.clone().any(|one| shows(history, one))
+                {
+                    Evidence::Writes
+                } else if all.any(|one| one.is_ok() && one.function == Function::Read) {
+                    Evidence::NilReadsOnly
+                } else {
+                    Evidence::WritesOnly
+                }
+            }
             Some(_) => Evidence::ReadsOnly,
         }
     }
@@ -34,6 +49,10 @@ impl Evidence {
                 Some("no operation was acknowledged; the recording proves nothing")
             }
             Evidence::ReadsOnly => Some("no write was acknowledged; the recording proves nothing"),
+            Evidence::WritesOnly => Some("no read was answered; the recording proves nothing"),
+            Evidence::NilReadsOnly => Some(
+                "every read returned nil, which may stand for any value; give --nil-read value if it means that there was none",
+            ),
             Evidence::Writes => None,
         }
     }
@@ -58,6 +77,7 @@ impl Unproved<'_> {
         let name = match evidence {
             Evidence::Nothing => "nothing-acknowledged",
             Evidence::ReadsOnly => "no-write-acknowledged",
+            Evidence::WritesOnly | Evidence::NilReadsOnly => "no-read-answered",
             Evidence::Writes => "weakened",
         };
         Unproved { name, message: evidence.reason() }
@@ -68,12 +88,7 @@ impl Unproved<'_> {
 /// another initial value. Without a write, nothing shows which object it is, so the reads are no violation.
 pub(super) fn finds_only_nothing(history: &History) -> bool {
     let names = &history.names;
-    let is_empty = |value: Value| match value {
-        Value::Nil | Value::Int(0) => true,
-        Value::Text(text) => names.text(text).is_empty(),
-        Value::List(list) => names.list(list).is_empty(),
-        Value::Bool(_) | Value::Int(_) => false,
-    };
+    let is_empty = |value: Value| names.is_zero(value) && value != Value::Bool(false);
     let is_wildcard = history.conventions.nil_read == NilRead::Wildcard;
     let told = || history.operations.iter().filter(|one| matches!(one.outcome, Outcome::Ok { .. }));
     let Some(empty) = told().map(|one| one.result).find(|value| *value != Value::Nil) else {
@@ -93,6 +108,27 @@ fn changes(operation: &Operation) -> bool {
     match operation.function {
         Read | Contains => false,
         Dequeue | Pop | DeleteMin | Drain => operation.result != Value::Nil,
+        _ => true,
+    }
+}
+
+/// Whether the end of an operation depends on the state of the object, so that it could be wrong.
+fn shows(history: &History, operation: &Operation) -> bool {
+    use Function::{
+        Add, Append, Cas, Decrement, Delete, Enqueue, Increment, Insert, Push, Read, Remove, Write,
+    };
+    let has_result = operation.result != Value::Nil;
+    match (operation.outcome, operation.function) {
+        (Outcome::Pending, _) => false,
+        (Outcome::Failed { .. }, function) => {
+            function == Cas
+                && history.conventions.failed_cas == FailedCas::Observed
+                && history.names.refusal(operation.result).is_none()
+        }
+        (_, Read) => has_result || history.conventions.nil_read == NilRead::Value,
+        (_, Write) => history.names.previous(operation.result).is_some(),
+        (_, Enqueue | Push | Insert) => false,
+        (_, Append | Delete | Add | Remove | Increment | Decrement) => has_result,
         _ => true,
     }
 }

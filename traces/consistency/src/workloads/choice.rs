@@ -53,7 +53,7 @@ impl Level {
     /// Whether a history with this anomaly breaks the level.
     pub fn forbids(self, anomaly: Anomaly) -> bool {
         match anomaly {
-            Anomaly::Late => false,
+            Anomaly::Unreceived | Anomaly::Late => false,
             Anomaly::Duplicated => matches!(self, Level::ExactlyOnce | Level::Unique),
             Anomaly::NegativeBalance => self == Level::NoOverdraft,
             Anomaly::Lost | Anomaly::Diverged | Anomaly::Unexpected | Anomaly::WrongTotal => true,

@@ -45,19 +45,16 @@ pub(super) fn check(part: &Part<'_>, level: Level, report: &mut WorkloadReport) 
     let pending =
         part.all().filter(|(_, one)| one.function.observes() && one.outcome == Outcome::Pending);
     let may_take_all = pending.clone().any(|(_, one)| one.function == Function::Drain);
-    match pending.clone().next() {
-        _ if missing.is_empty() => {}
-        Some((first, _)) if may_take_all || missing.len() <= pending.count() => {
-            report.leave(Undecided::PendingRemoval(first));
-        }
-        _ => {
-            for (put, one) in missing {
-                report.add(
-                    Anomaly::Lost,
-                    Item { change: Some(put), ..part.item(one.argument, emptied) },
-                );
-            }
-        }
+    let taker = pending.clone().next().filter(|_| may_take_all || missing.len() <= pending.count());
+    let (anomaly, shown_by) = match taker {
+        None => (Anomaly::Lost, emptied),
+        // The header's object `queue` removes an element for good, whereas a broker would deliver it again.
+        Some((first, _)) if part.history.header.object.is_some() => (Anomaly::Unreceived, first),
+        Some(_) if missing.is_empty() => return,
+        Some((first, _)) => return report.leave(Undecided::PendingRemoval(first)),
+    };
+    for (put, one) in missing {
+        report.add(anomaly, Item { change: Some(put), ..part.item(one.argument, shown_by) });
     }
 }
 

@@ -68,6 +68,8 @@ pub enum Anomaly {
     NegativeBalance,
     /// An identifier or an element was given out more often than it exists.
     Duplicated,
+    /// An element never came out of its queue, but a removal without an answer may have taken it.
+    Unreceived,
     /// A read lacked a change that was known before the read began, and that was there in the end.
     Late,
 }
@@ -82,6 +84,7 @@ impl Anomaly {
             Anomaly::WrongTotal => "wrong-total",
             Anomaly::NegativeBalance => "negative-balance",
             Anomaly::Duplicated => "duplicated",
+            Anomaly::Unreceived => "unreceived",
             Anomaly::Late => "late",
         }
     }

@@ -259,6 +259,7 @@ impl<'t, 'a> EndSearch<'t, 'a> {
         let from = (next.begin.time - TRANSFER).max(begin.time - begin.time % SECOND);
         let order =
             self.timeline.between(from, self.until).iter().copied().rfind(|line| match line.kind {
+                Kind::HandsOver if line.peer.is_none() => line.author == leader && is_next,
                 Kind::HandsOver => {
                     line.peer == Some(next.leader)
                         && (is_next || line.author == leader && self.reign.is_logged())

@@ -246,6 +246,7 @@ impl<'a> Words<'a> {
             Kind::LacksEntries { .. } | Kind::Conflicts(_) => "panics".to_owned(),
             Kind::LosesQuorum => "steps down for lack of a quorum".to_owned(),
             Kind::TakesOver => "is told to take over".to_owned(),
+            Kind::HandsOver if line.peer.is_none() => "hands over its leadership".to_owned(),
             Kind::HandsOver => format!("names {peer} as the next leader"),
             Kind::Outdated { .. } => format!("hears of a higher {} from {peer}", self.unit),
             Kind::Answers { answer: Answer::LogTooShort, logs: Some((own, theirs)), .. } => {

@@ -105,10 +105,7 @@ impl Events {
             (_, b":ok" | b":fail" | b":info") if !self.has_calls && steps_in(event).is_some() => {
                 return self.return_without_call(number, at, event, builder);
             }
-            (_, b":info") => {
-                builder.notice(INFO_WITHOUT_CALL, event.line);
-                return Ok(());
-            }
+            (_, b":info") => return self.info_without_call(number, at, event, builder),
             (_, b":ok" | b":fail") => {
                 let process = builder.names().show(process).to_string();
                 return Err(Problem::ReturnWithoutCall { process }.at(event.line));
@@ -128,6 +125,30 @@ impl Events {
             kind => self.end(called, kind == b":ok", at, event, builder)?,
         }
         self.same_function(called, event, builder)
+    }
+
+    /// Adds a change whose call is missing. It may have begun at any time. Other such lines are about the set-up of a test.
+    fn info_without_call(
+        &mut self,
+        process: usize,
+        at: u64,
+        event: &Event<'_>,
+        builder: &mut HistoryBuilder<'_>,
+    ) -> Result<(), ProblemAtLine> {
+        let is_change =
+            builder.function(&event.name()?, 0).is_ok_and(|function| !function.observes());
+        if !is_change && steps_in(event).is_none() {
+            builder.notice(INFO_WITHOUT_CALL, event.line);
+            return Ok(());
+        }
+        builder.notice(
+            "an :info without a call counts as a change that may take effect at any time",
+            event.line,
+        );
+        let called = self.call(process as u32, 0, event, builder)?;
+        builder.given_up(builder.history.operations[called], at);
+        self.processes[process] = State::Unknown;
+        Ok(())
     }
 
     /// Returns the index of the operation to which an event of a client belongs.
@@ -195,7 +216,7 @@ impl Events {
             Some(clock) => clock == Clock::Nanoseconds,
             None => builder.header_values.clock.is_some(),
         };
-        if !is_timed && builder.options.keeps_times {
+        if !is_timed {
             let time = event.time.and_then(|time| moment("time", time).ok());
             builder.history.line_times.push(time);
         }
@@ -396,8 +417,16 @@ fn notice_other_changes(called: &Operation, line: u32, builder: &mut HistoryBuil
     let before = builder.history.steps(called).unwrap_or_default();
     let [before, now] = [before, &builder.step_parser.steps]
         .map(|steps| steps.iter().filter(|step| step.is_change()));
-    if !before.eq(now) {
-        builder.notice("a transaction returns with other writes than its call has; those of the return are judged", line);
+    if before.clone().eq(now.clone()) {
+        return;
+    }
+    // A call may leave its values to the server.
+    let is_dropped = before
+        .filter(|step| step.value() != Value::Nil)
+        .any(|step| now.clone().all(|own| own != step));
+    match is_dropped {
+        true => builder.unchecked("a transaction returns without a write that its call has", line),
+        false => builder.notice("a transaction returns with other writes than its call has; those of the return are judged", line),
     }
 }
 

@@ -101,6 +101,6 @@ impl RecordingFiles {
         let message =
             "this file has a password; remove it before you pass the recording on".to_owned();
         let file = Path::new(&history.name).with_file_name(RUN).display().to_string();
-        Some(Notice { message, file, line, count: 1 })
+        Some(Notice { message, file, line, count: 1, hides_answers: false })
     }
 }

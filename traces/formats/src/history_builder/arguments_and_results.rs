@@ -76,7 +76,7 @@ fn may_return_value(function: Function) -> bool {
 
 /// Interprets the result of an operation that returned. If a function that only confirms success returned
 /// `false`, the system refused the operation. The operation then counts as failed, even if its line has the
-/// type `ok`. But if `false` can also be the previous value of the key, the outcome becomes unknown.
+/// type `ok`. But if `false` can also be the previous value of the key, it stays as an answer that is not judged.
 pub(crate) fn interpret_result(operation: &mut Operation, names: &Names) -> Result<(), Problem> {
     let pair = names.pair(operation.argument);
     let of_pair = |value| pair.is_some_and(|(from, to)| value == from || value == to);
@@ -87,10 +87,9 @@ pub(crate) fn interpret_result(operation: &mut Operation, names: &Names) -> Resu
     };
     match (operation.outcome, operation.function, operation.result) {
         (Outcome::Ok { at }, function, Value::Bool(false))
-            if returns_only_success(function) && !is_repeated =>
+            if returns_only_success(function) && !may_return_value(function) && !is_repeated =>
         {
-            operation.outcome =
-                if may_return_value(function) { Outcome::Pending } else { Outcome::Failed { at } };
+            operation.outcome = Outcome::Failed { at };
             operation.result = Value::Nil;
         }
         (Outcome::Ok { .. }, Function::Cas, result) => {

@@ -39,19 +39,33 @@ impl HistoryBuilder<'_> {
         }
         for (name, value) in fields.drain(..).filter(|(name, _)| !within.is_harmless(name)) {
             self.ignore(&name, side, value);
-            self.unknown_field(&name, line);
+            if self.current.is_none() || !self.is_explained(&name) {
+                self.unknown_field(&name, line);
+            }
         }
     }
 
-    /// Keeps the unknown fields of a request that is no single operation, and names them.
-    pub fn ignore_options(&mut self, within: Within, mut names: Vec<Cow<'_, str>>, line: u32) {
+    /// Keeps the unknown fields of a request of etcd, each as a flag of the operations from `first` on, and names them. One
+    /// in the call may ask for anything, so it keeps the history from passing.
+    pub fn ignore_flags(
+        &mut self,
+        within: Within,
+        side: Side,
+        mut names: Vec<Cow<'_, str>>,
+        first: usize,
+        line: u32,
+    ) {
         names.retain(|name| !within.is_harmless(name) && !self.has_role(name));
-        for name in names.iter().filter(|name| !is_measure_or_id(name)) {
-            if self.ignored.options.len() < MOST_FIELDS {
-                self.ignored.options.insert(name.to_string());
+        names.sort_unstable();
+        for name in names {
+            for place in first..self.history.operations.len() {
+                self.current = Some(place as u32);
+                self.ignore(&name, side, "true");
             }
+            self.current = None;
+            self.unknown_field(&name, line).hides_answers |=
+                side == Side::Call && !is_measure_or_id(&name);
         }
-        self.unknown_fields(within, &mut names, line);
     }
 
     /// Does as [`Self::ignore_member`] for all fields that can matter.
@@ -193,6 +207,9 @@ impl HistoryBuilder<'_> {
                     );
                 }
                 (Role::Ignore, _) if is_same(name, "result") => drop_results(&mut self.history),
+                (Role::Ignore, _) if is_same(name, "version") => {
+                    self.history.operations.iter_mut().for_each(|one| one.version = None);
+                }
                 (Role::Ignore, _) => {}
                 (Role::Encoded(encoding), _) => {
                     decode(&mut self.history, encoding);

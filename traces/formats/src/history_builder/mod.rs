@@ -28,8 +28,8 @@ use crate::{Keys, Options, PutReturns};
 use history::ignored::Ignored;
 use history::revisions::{Counter, Origin, Revisions};
 use history::{
-    Clock, Conventions, Fault, Format, Function, Header, History, Key, Names, Operation, Outcome,
-    Span, Value, Warning, WarningKind, short,
+    Clock, Conventions, FailedCas, Fault, Format, Function, Header, History, Key, Names, NilRead,
+    Operation, Outcome, Span, Value, Warning, WarningKind, short,
 };
 
 /// A history that is being built.
@@ -70,8 +70,8 @@ pub(crate) struct HistoryBuilder<'a> {
 /// Facts in the header of a file that say how to interpret its values, times and keys.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub(crate) struct HeaderValues {
-    pub nil_read: Option<history::NilRead>,
-    pub failed_cas: Option<history::FailedCas>,
+    pub nil_read: Option<NilRead>,
+    pub failed_cas: Option<FailedCas>,
     pub initial: Option<Value>,
     pub clock: Option<Clock>,
     pub has_no_clock: bool,
@@ -204,6 +204,12 @@ impl<'a> HistoryBuilder<'a> {
     /// Counts a line of the current file about which the user has to know `message`.
     pub fn notice(&mut self, message: &str, line: u32) {
         self.history.notice_line(self.history.files.len().saturating_sub(1), line, message);
+    }
+
+    /// Does likewise for a part of an answer that nothing checks, which keeps the history from passing.
+    pub fn unchecked(&mut self, message: &str, line: u32) {
+        let file = self.history.files.len().saturating_sub(1);
+        self.history.notice_line(file, line, message).hides_answers = true;
     }
 
     /// Checks that no earlier operation or event has the ID `id`, and stores the ID.
@@ -349,12 +355,22 @@ impl<'a> HistoryBuilder<'a> {
         };
         let options = self.options;
         let failed_cas = self.header_values.failed_cas.or(self.evident_failed_cas());
+        let is_of_jepsen = matches!(format, Format::JepsenEdn | Format::JepsenLog);
+        self.ignored.is_failed_cas_assumed = options.failed_cas.or(failed_cas).is_none()
+            && of_format.failed_cas == FailedCas::Absent
+            && !is_of_jepsen;
+        self.ignored.is_order_assumed = options.clock.is_none() && !self.has_no_clock();
+        // Nil is any value only for Knossos. Jepsen's checkers of sets take it as empty.
+        let mut functions = self.history.operations.iter().map(|one| (one.function, one.result));
+        let is_set = is_of_jepsen
+            && functions.clone().any(|(function, _)| function == Function::Add)
+            && !functions.any(|one| matches!(one, (Function::Read, Value::Int(_))));
+        let nil_read = if is_set { NilRead::Value } else { of_format.nil_read };
         let conventions = &mut self.history.conventions;
         let known = asked.or(self.header_values.initial);
         self.history.is_initial_assumed = known.is_none();
         conventions.initial = known.or(self.usual_initial).unwrap_or(usual);
-        conventions.nil_read =
-            options.nil_read.or(self.header_values.nil_read).unwrap_or(of_format.nil_read);
+        conventions.nil_read = options.nil_read.or(self.header_values.nil_read).unwrap_or(nil_read);
         conventions.failed_cas = options.failed_cas.or(failed_cas).unwrap_or(of_format.failed_cas);
     }
 

@@ -5,7 +5,7 @@ use std::borrow::Cow;
 use base::spelling::is_same;
 
 use super::HistoryBuilder;
-use history::short;
+use history::{Notice, short};
 
 /// Number of unknown fields that are named. A recording may use values as the names of fields.
 const MOST_NAMES: usize = 20;
@@ -59,26 +59,35 @@ impl HistoryBuilder<'_> {
         if !names.is_empty() {
             names.retain(|name| !within.is_harmless(name));
             names.sort_unstable();
-            names.drain(..).for_each(|name| self.unknown_field(&name, line));
+            for name in names.drain(..) {
+                if self.current.is_none() || !self.is_explained(&name) {
+                    self.unknown_field(&name, line);
+                }
+            }
         }
     }
 
-    pub(super) fn unknown_field(&mut self, name: &str, line: u32) {
-        if self.current.is_some() && self.is_explained(name) {
-            return;
+    /// Counts an unknown field, and returns its notice.
+    pub(super) fn unknown_field(&mut self, name: &str, line: u32) -> &mut Notice {
+        let file = self.history.files.len().saturating_sub(1);
+        if let Some(&(_, place)) = self.unknown_names.iter().find(|(known, _)| known == name) {
+            let notice = &mut self.history.notices[place];
+            notice.count += 1;
+            return notice;
         }
-        let notices = &mut self.history.notices;
-        if let Some((_, place)) = self.unknown_names.iter().find(|(known, _)| known == name) {
-            notices[*place].count += 1;
-        } else if self.unknown_names.len() < MOST_NAMES {
-            let message = format!("the field `{}` is unknown, and was ignored", short(name));
-            // Long names can be equal once they are shortened.
-            let place = notices.iter().position(|notice| notice.message == message);
-            self.unknown_names.push((name.to_owned(), place.unwrap_or(notices.len())));
-            self.notice(&message, line);
-        } else {
-            self.notice("more fields than those named are unknown, and were ignored", line);
+        if self.unknown_names.len() >= MOST_NAMES {
+            return self.history.notice_line(
+                file,
+                line,
+                "more fields than those named are unknown, and were ignored",
+            );
         }
+        let message = format!("the field `{}` is unknown, and was ignored", short(name));
+        // Long names can be equal once they are shortened.
+        let notices = &self.history.notices;
+        let place = notices.iter().position(|notice| notice.message == message);
+        self.unknown_names.push((name.to_owned(), place.unwrap_or(notices.len())));
+        self.history.notice_line(file, line, &message)
     }
 
     /// Names a field of the format that has no meaning in a `situation`, such as "in a fault".

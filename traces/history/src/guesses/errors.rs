@@ -1,13 +1,13 @@
-//! Other readings of errors. An operation with an error demands little or nothing, so these can only decide a pass.
+//! Other readings of errors and refusals. Such an operation demands little or nothing, so these can only decide a pass.
 
 use std::collections::BTreeMap;
 
-use rustc_hash::{FxHashMap, FxHashSet};
+use rustc_hash::FxHashSet;
 
-use super::guess::{Guess, Judged, OWN_MODEL, Weight, is_about_transport, option};
+use super::guess::{Guess, Judged, is_about_transport, option};
 use crate::ignored::{Side, UNSTATED};
 use crate::meanings::End;
-use crate::{Function, History, Outcome};
+use crate::{FailedCas, Function, History, Operation, Outcome};
 
 /// Number of errors that are tried one by one. Each costs a check of the history, so the others are tried
 /// together with the last.
@@ -16,25 +16,27 @@ const MOST_ERRORS: usize = 8;
 /// Number of characters of an error that a report repeats. They are enough for `--outcome`.
 const MOST_CHARACTERS: usize = 80;
 
+/// The operations with each error.
+type Errors<'a> = BTreeMap<&'a str, Vec<usize>>;
+
 pub(super) fn guesses(judged: Judged<'_>) -> Vec<Guess<'_>> {
     let history = judged.history;
-    let ignored = &history.ignored;
     if !judged.holds {
         return Vec::new();
     }
-    let mut errors = BTreeMap::<&str, Vec<usize>>::new();
-    for (place, error) in ignored.errors.cells().filter(|cell| cell.0 < history.operations.len()) {
+    let mut errors = Errors::new();
+    for (place, error) in
+        history.ignored.errors.cells().filter(|cell| cell.0 < history.operations.len())
+    {
         errors.entry(error).or_default().push(place);
-    }
-    if !ignored.are_outcomes_assumed {
-        let all = missing_keys(history, &errors).into_iter();
-        return all.map(|guess| guess.weighing(Weight::Convention)).collect();
     }
     let mut all =
         Vec::from_iter(errors.remove(UNSTATED).map(|places| unstated(history, places[0])));
     all.extend(missing_keys(history, &errors));
-    all.extend(refusals(history, &errors));
-    all.extend(decided_at_return(history, &errors));
+    all.extend(failed_comparisons(judged));
+    if history.ignored.are_outcomes_assumed {
+        all.extend(writes_with_errors(history, &errors));
+    }
     all
 }
 
@@ -46,49 +48,105 @@ fn unstated(history: &History, place: usize) -> Guess<'_> {
     });
     let ok = option("outcome", status.as_deref().unwrap_or(UNSTATED), "ok");
     let advice = format!("say what its answer means, as in {ok} (or =mismatch, =unknown)");
-    Guess::new(place, "a cas that shows no outcome has succeeded", advice)
+    Guess::new("a cas that shows no outcome has succeeded", advice)
 }
 
-/// Errors of reads may say that the key has no value.
-fn missing_keys<'a>(history: &History, errors: &BTreeMap<&str, Vec<usize>>) -> Vec<Guess<'a>> {
+/// An error of a read may say that there is no value, unless it also comes for a write, which needs none.
+fn missing_keys<'a>(history: &History, errors: &Errors<'_>) -> Vec<Guess<'a>> {
     let function = |place: &usize| history.operations[*place].function;
-    // A write needs no value, so its errors mean something else. But Go writes different errors alike.
-    let has_no_text = |error: &str| matches!(error, "{}" | "null" | "true");
-    let open = errors.iter().filter(|(error, places)| {
-        has_no_text(error) || !places.iter().any(|place| function(place) == Function::Write)
-    });
-    let groups = groups(open, |place| function(place) == Function::Read).into_iter();
-    let guess = |(error, places): (String, Vec<usize>)| {
-        let reading = format!("the answer `{error}` to a read means that the key has no value");
-        Guess::new(places[0], reading, either(&error, "absent"))
-            .tried_by_ending(places, End::Absent)
+    let needs_no_value = |place: &usize| {
+        !function(place).observes() && !matches!(function(place), Function::Cas | Function::Delete)
     };
-    groups.map(guess).collect()
-}
-
-/// Errors of writes may say that they had no effect. It is usual to leave that open.
-fn refusals<'a>(history: &History, errors: &BTreeMap<&str, Vec<usize>>) -> Vec<Guess<'a>> {
-    let groups = groups(errors.iter(), |place| !history.operations[*place].function.observes());
+    // The details of an error often name a node or a key.
+    let first_word = |error: &str| error.split([' ', ',']).next().unwrap_or_default().to_owned();
+    let of_writes = errors.iter().filter(|(_, places)| places.iter().any(needs_no_value));
+    let of_writes = FxHashSet::from_iter(of_writes.map(|(error, _)| first_word(error)));
+    // Go writes different errors alike.
+    let is_open = |error: &str| {
+        matches!(error, "{}" | "null" | "true") || !of_writes.contains(&first_word(error))
+    };
+    // The type `info` says that there was no answer.
+    let is_answer =
+        |one: &Operation| history.ignored.are_outcomes_assumed || one.outcome != Outcome::Pending;
+    let groups = groups(errors, |error, place| {
+        is_open(error)
+            && !is_about_transport(error)
+            && function(&place).observes()
+            && is_answer(&history.operations[place])
+    });
     let guess = |(error, places): (String, Vec<usize>)| {
-        let reading = format!("the answer `{error}` to a write means that it had no effect");
-        let guess = Guess::new(places[0], reading, either(&error, "fail"));
-        guess.tried_by_ending(places, End::Fail).weighing(Weight::Convention)
+        let reading = format!("the answer `{error}` to a read means that there is no value");
+        Guess::new(reading, either(&error, "absent")).tried_by_ending(places, End::Absent)
     };
     groups.into_iter().map(guess).collect()
+}
+
+fn failed_comparisons<'a>(judged: Judged<'_>) -> Option<Guess<'a>> {
+    let history = judged.history;
+    let has_compared = |one: &Operation| {
+        one.function == Function::Cas
+            && matches!(one.outcome, Outcome::Failed { .. })
+            && history.names.refusal(one.result).is_none()
+    };
+    let is_open =
+        history.ignored.is_failed_cas_assumed && history.operations.iter().any(has_compared);
+    let guess = Guess::new(
+        "a cas that fails has found another value",
+        "give --failed-cas observed if so, and =absent if not",
+    );
+    is_open.then(|| guess.tried_by(|other| other.conventions.failed_cas = FailedCas::Observed))
+}
+
+/// A write with an error counts as pending. But it may have been refused, and in Porcupine, it cannot take effect after
+/// its `Return`: if it is the only source of a value that was read, it has succeeded by then.
+fn writes_with_errors<'a>(history: &History, errors: &Errors<'_>) -> Vec<Guess<'a>> {
+    let of = |place: usize| &history.operations[place];
+    let written = |one: &Operation| Some((one.key, one.written(&history.names)?));
+    let reads = history
+        .operations
+        .iter()
+        .filter(|one| one.is_ok() && one.result != history.conventions.initial);
+    let mut unexplained = FxHashSet::from_iter(reads.map(|one| (one.key, one.result)));
+    let mut sources = FxHashSet::default();
+    for value in history
+        .operations
+        .iter()
+        .filter(|one| !matches!(one.outcome, Outcome::Failed { .. }))
+        .filter_map(written)
+    {
+        if !sources.insert(value) {
+            unexplained.remove(&value);
+        }
+    }
+    let refused =
+        groups(errors, |error, place| !of(place).function.observes() && !is_about_transport(error));
+    let refused = refused.into_iter().map(|(error, places)| {
+        let reading = format!("the answer `{error}` to a write means that it had no effect");
+        Guess::new(reading, either(&error, "fail")).tried_by_ending(places, End::Fail)
+    });
+    let read = groups(errors, |_, place| {
+        written(of(place)).is_some_and(|value| unexplained.contains(&value))
+    });
+    let decided = read.into_iter().map(|(error, places)| {
+        let reading = format!("a write with the answer `{error}` cannot take effect after its `Return`, as in Porcupine");
+        Guess::new(reading, format!("give {} if it can", option("outcome", &error, "unknown"))).tried_by_ending(places, End::Ok)
+    });
+    decided.chain(refused).collect()
 }
 
 fn either(error: &str, meaning: &str) -> String {
     format!("give {} if so, and =unknown if not", option("outcome", error, meaning))
 }
 
-/// Returns the errors without a known meaning, each with its wanted operations.
-fn groups<'a>(
-    errors: impl Iterator<Item = (&'a &'a str, &'a Vec<usize>)>,
-    is_wanted: impl Fn(&usize) -> bool,
+/// Returns the errors that have wanted operations, each with these.
+fn groups(
+    errors: &Errors<'_>,
+    is_wanted: impl Fn(&str, usize) -> bool,
 ) -> Vec<(String, Vec<usize>)> {
     let mut groups = Vec::<(String, Vec<usize>)>::new();
-    for (error, places) in errors.filter(|(error, _)| !is_about_transport(error)) {
-        let places = Vec::from_iter(places.iter().copied().filter(&is_wanted));
+    for (error, places) in errors {
+        let places =
+            Vec::from_iter(places.iter().copied().filter(|place| is_wanted(error, *place)));
         let start = error.chars().take_while(|c| !c.is_control()).take(MOST_CHARACTERS);
         match groups.get_mut(MOST_ERRORS - 1) {
             _ if places.is_empty() => {}
@@ -97,35 +155,4 @@ fn groups<'a>(
         }
     }
     groups
-}
-
-/// In Porcupine, no operation takes effect after its `Return`. A write that is the only source of a value that was
-/// read has then succeeded by that time.
-fn decided_at_return<'a>(
-    history: &History,
-    errors: &BTreeMap<&str, Vec<usize>>,
-) -> Option<Guess<'a>> {
-    errors.first_key_value()?;
-    let mut writers = FxHashMap::<_, u32>::default();
-    let mut read = FxHashSet::default();
-    for one in
-        history.operations.iter().filter(|one| !matches!(one.outcome, Outcome::Failed { .. }))
-    {
-        match one.written(&history.names) {
-            Some(value) => *writers.entry((one.key, value)).or_default() += 1,
-            None if one.is_ok() && one.result != history.conventions.initial => {
-                read.insert((one.key, one.result));
-            }
-            None => {}
-        }
-    }
-    let was_read = |place: &usize| {
-        let one = &history.operations[*place];
-        let written = one.written(&history.names).map(|value| (one.key, value));
-        written.is_some_and(|written| read.contains(&written) && writers.get(&written) == Some(&1))
-    };
-    let places = Vec::from_iter(errors.values().flatten().copied().filter(was_read));
-    let reading = "a write with an error cannot take effect after its `Return`, as in Porcupine";
-    let guess = Guess::new(*places.iter().min()?, reading, OWN_MODEL);
-    Some(guess.tried_by_ending(places, End::Ok).weighing(Weight::Convention))
 }

@@ -44,38 +44,17 @@ type Change<'a> = Box<dyn Fn(&mut History) + 'a>;
 
 /// Something that was ignored or assumed, with the other way to read it.
 pub(super) struct Guess<'a> {
-    /// Index of the first operation that it concerns.
-    pub place: usize,
     /// The other reading, as a clause after "if".
     pub reading: String,
     /// How to settle it.
     pub advice: String,
-    /// Rewrites the history by the other reading, and keeps the indices. `None` if that is not possible.
+    /// Rewrites the history by the other reading, and keeps the indices. `None` for answers that nothing checks.
     pub change: Option<Change<'a>>,
-    /// What follows if the other reading changes the verdict.
-    pub weight: Weight,
-}
-
-/// How much another reading counts against a verdict.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Weight {
-    /// The verdict is unknown unless the other reading has it too.
-    Open,
-    /// Likewise. The reading is also named if a violation remains, because the report may blame correct operations.
-    Likely,
-    /// The recording, its format or the user has decided. The other reading is only named.
-    Convention,
 }
 
 impl<'a> Guess<'a> {
-    pub fn new(place: usize, reading: impl Into<String>, advice: impl Into<String>) -> Guess<'a> {
-        Guess {
-            place,
-            reading: reading.into(),
-            advice: advice.into(),
-            change: None,
-            weight: Weight::Open,
-        }
+    pub fn new(reading: impl Into<String>, advice: impl Into<String>) -> Guess<'a> {
+        Guess { reading: reading.into(), advice: advice.into(), change: None }
     }
 
     pub fn tried_by(self, change: impl Fn(&mut History) + 'a) -> Guess<'a> {
@@ -84,10 +63,6 @@ impl<'a> Guess<'a> {
 
     pub fn tried_by_ending(self, places: Vec<usize>, end: End) -> Guess<'a> {
         self.tried_by(move |history| set_ends(history, places.iter().map(|place| (*place, end))))
-    }
-
-    pub fn weighing(self, weight: Weight) -> Guess<'a> {
-        Guess { weight, ..self }
     }
 }
 

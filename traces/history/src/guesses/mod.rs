@@ -1,20 +1,19 @@
-//! The rule for firm verdicts: a verdict is firm only if nothing that was ignored or assumed can have decided it.
+//! The rule for firm verdicts. A violation becomes unknown only if another reading, which the file supplies, explains the
+//! whole history. A pass becomes unknown if another reading finds a violation, or if answers went unchecked.
 //!
-//! `fields`, `errors` and `objects` list the other readings of a history, and [`Guesses::why_inconclusive`] checks the
-//! whole history again under them. It never looks at a core, whose size depends on the time for the explanation.
+//! `errors`, `fields`, `arguments` and `objects` list the readings, and [`Guesses::why_inconclusive`] checks the whole
+//! history again under them. It never looks at a core, whose size depends on the time for the explanation.
 
+mod arguments;
 mod errors;
 mod fields;
 mod guess;
 mod objects;
+mod usage;
 
+use self::guess::Guess;
 pub use self::guess::Judged;
-use self::guess::{Guess, Weight};
-use crate::{History, Inconclusive, Notice};
-
-/// Number of other readings up to which every combination is tried. Each combination costs a check of the history,
-/// so beyond this number, only all readings together are tried.
-const MOST_COMBINED: usize = 3;
+use crate::{History, Inconclusive};
 
 /// Number of readings that a report offers if each of them alone reverses the verdict. More would not be read.
 const MOST_OFFERED: usize = 2;
@@ -28,18 +27,14 @@ pub struct Guesses<'a> {
     all: Vec<Guess<'a>>,
 }
 
-impl std::fmt::Debug for Guesses<'_> {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_list().entries(self.all.iter().map(|guess| &guess.reading)).finish()
-    }
-}
-
 impl<'a> Guesses<'a> {
     /// Lists the guesses whose other reading could reverse this verdict.
     #[must_use]
     pub fn of(judged: Judged<'a>) -> Guesses<'a> {
         let all = [errors::guesses(judged), fields::guesses(judged), objects::guesses(judged)];
-        Guesses { judged, all: all.into_iter().flatten().collect() }
+        let mut all = Vec::from_iter(all.into_iter().flatten());
+        all.retain(|guess| judged.holds || guess.change.is_some());
+        Guesses { judged, all }
     }
 
     /// Whether the verdict rests on no guess.
@@ -48,39 +43,22 @@ impl<'a> Guesses<'a> {
         self.all.is_empty()
     }
 
-    /// Returns the reason why the verdict is not firm. A reading that cannot be checked counts against the verdict.
+    /// Returns the reason why the verdict is not firm. A reading whose check reaches a limit counts against the verdict.
     #[must_use]
     pub fn why_inconclusive(&self, check: Check<'_>) -> Option<Inconclusive> {
-        let open = Vec::from_iter(self.all.iter().filter(|one| one.weight != Weight::Convention));
-        let objection = |chosen: &[&Guess<'_>]| self.objection(chosen, check);
-        let alone = open.chunks(1).filter_map(objection).take(MOST_OFFERED);
-        let mut message = Vec::from_iter(alone).join(". Also, ");
-        if message.is_empty() {
-            // Readings that question a pass only add demands, so all of them together cover each combination.
-            let most = if self.judged.holds { 1 } else { MOST_COMBINED };
-            let mut sizes = (2..=open.len()).filter(|size| *size <= most || *size == open.len());
-            message = sizes.find_map(|size| first_combination(&open, size, &[], &objection))?;
+        let alone = self.all.iter().filter_map(|guess| self.objection(&[guess], check));
+        let mut message = Vec::from_iter(alone.take(MOST_OFFERED)).join(". Also, ");
+        if message.is_empty() && !self.judged.holds {
+            // One file can have two habits, such as a table and a namespace in its keys.
+            let later = |index: usize| self.all[index + 1..].iter();
+            let mut pairs = self
+                .all
+                .iter()
+                .enumerate()
+                .flat_map(|(index, one)| later(index).map(move |other| [one, other]));
+            message = pairs.find_map(|pair| self.objection(&pair, check))?;
         }
-        Some(Inconclusive { name: "ambiguous", message })
-    }
-
-    /// Names the other readings that leave a verdict firm, but that the user should know.
-    #[must_use]
-    pub fn notices(&self, check: Check<'_>) -> Vec<Notice> {
-        let history = self.judged.history;
-        let notice = |guess: &Guess<'_>| {
-            let Guess { reading, advice, place, .. } = guess;
-            let message = match guess.weight {
-                Weight::Convention => self.objection(&[guess], check)?,
-                Weight::Likely => {
-                    format!("a violation remains if {reading}, but it may be another one; {advice}")
-                }
-                Weight::Open => return None,
-            };
-            let file = history.file_of(*place).unwrap_or_default().to_owned();
-            Some(Notice { message, file, line: history.operations.get(*place)?.line, count: 1 })
-        };
-        self.all.iter().filter_map(notice).collect()
+        (!message.is_empty()).then_some(Inconclusive { name: "ambiguous", message })
     }
 
     /// Says what becomes of the verdict under the `chosen` readings. Returns `None` if it certainly stays.
@@ -92,31 +70,15 @@ impl<'a> Guesses<'a> {
             changes.iter().for_each(|change| change(&mut other));
             check(other)
         });
-        let effect = match (self.judged.holds, holds) {
-            (true, Some(Some(true))) | (false, Some(Some(false))) => return None,
-            (true, Some(Some(false))) => "there is a violation",
-            (false, Some(Some(true))) => "a violation disappears",
-            (true, None) => "a violation may be hidden",
-            (false, None) => "a violation may disappear",
-            (_, Some(None)) => "a limit has left open whether the verdict changes",
+        let effect = match holds {
+            Some(Some(holds)) if holds == self.judged.holds => return None,
+            Some(Some(false)) => "there is a violation",
+            Some(Some(true)) => "a violation disappears",
+            Some(None) => "a limit has left open whether the verdict changes",
+            None => "a violation may be hidden",
         };
         let readings = Vec::from_iter(chosen.iter().map(|guess| &*guess.reading)).join(" and ");
         let advice = Vec::from_iter(chosen.iter().map(|guess| &*guess.advice)).join("; and ");
         Some(format!("{effect} if {readings}; {advice}"))
     }
-}
-
-/// Adds `count` of `items` to `chosen` in every way, until `test` returns something.
-fn first_combination<T: Copy, R>(
-    items: &[T],
-    count: usize,
-    chosen: &[T],
-    test: &impl Fn(&[T]) -> Option<R>,
-) -> Option<R> {
-    if count == 0 {
-        return test(chosen);
-    }
-    (0..=items.len().checked_sub(count)?).find_map(|next| {
-        first_combination(&items[next + 1..], count - 1, &[chosen, &[items[next]]].concat(), test)
-    })
 }

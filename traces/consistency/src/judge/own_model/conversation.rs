@@ -25,6 +25,7 @@ pub(super) struct Reply<'a> {
     pub state: Option<&'a RawValue>,
     pub key: Option<&'a RawValue>,
     pub text: Option<String>,
+    pub original: Option<&'a RawValue>,
     pub pending: bool,
     pub failed: bool,
     pub chains: bool,

@@ -1,4 +1,6 @@
-//! Asks a model for the key and the description of each distinct operation of a history.
+//! Asks a model what it knows of the operations of a history: their keys, descriptions and original values.
+
+use std::sync::Arc;
 
 use history::verbatim::{self, Descriptions};
 use history::{FailedCas, History, Key, Outcome, Value};
@@ -98,4 +100,29 @@ pub(super) fn introduce(
         operation.key = keys[verbatim::number(operation) as usize];
     }
     Ok(Operations { arguments, keys })
+}
+
+/// Stores the inputs and outputs for which a kit has sent numbers.
+pub(super) fn ask_for_originals(
+    model: &Model,
+    history: &mut History,
+    places: &[u32],
+    budget: &Budget<'_>,
+) -> Result<(), Reason> {
+    let mut descriptions = Arc::unwrap_or_clone(history.descriptions.take().unwrap_or_default());
+    let operation = |index: usize| &history.operations[places[index] as usize];
+    let requests = Requests {
+        count: places.len(),
+        write: &|index, line| {
+            line.extend([r#"{"do":"original","#, history.verbatim(operation(index).argument), "}"]);
+        },
+        subject: &|index| Some(whereabouts(history, places[index] as usize)),
+    };
+    let result = model.ask(&requests, budget, &mut |index, reply| {
+        let number = verbatim::number(operation(index));
+        descriptions.originals.extend(reply.original.map(|one| (number, one.get().to_owned())));
+        Ok(())
+    });
+    history.descriptions = Some(descriptions.into());
+    result
 }

@@ -27,8 +27,8 @@ use linearize::{Contradiction, Core, Entry, Level, Limits};
 pub use introduction::Unfit;
 pub use model::{Model, ModelFailure};
 
-/// Time that a model has to describe the states of one key. They only illustrate a verdict that the user is waiting
-/// for.
+/// Time that a model has to describe the states of one key, or the operations of a core. They only illustrate a verdict
+/// that the user is waiting for.
 const DESCRIBING_TIME: Duration = Duration::from_secs(2);
 
 /// A model as the judge of one history and its parts.
@@ -71,6 +71,13 @@ impl ModelJudge {
                 history.notice(place, "the model refused this pending operation in every state; does it expect an output?");
             }
         }
+    }
+
+    /// Asks a kit for the user's values of these operations. At a limit, the others keep the kit's numbers.
+    pub fn ask_for_originals(&self, history: &mut History, places: &[u32]) {
+        let limits = Limits { time: Some(DESCRIBING_TIME), ..Limits::default() };
+        let budget = Budget::new(&limits, None);
+        let _ = introduction::ask_for_originals(&self.model, history, places, &budget);
     }
 
     /// Frees the memory of the cached steps.

@@ -29,6 +29,7 @@ use crate::history_builder::unread_fields::Within;
 use crate::history_builder::{HistoryBuilder, call};
 use crate::syntax::json_object_splitter::Objects;
 use crate::syntax::json_scalar::is_given;
+use history::ignored::Side;
 use history::{Function, Key, LeftOut, Operation, Outcome, Value, WarningKind, Weakened, short};
 use report_lines::{
     Condition, Expected, ParsedStep, Range, ReportLine, Step, StepResult, Transaction, Watch,
@@ -75,13 +76,11 @@ pub(crate) fn read(
     let mut objects = Objects::default();
     while let Some(place) = objects.next(input)? {
         let (line, bytes) = (input.line(), place.of(input));
+        let first = builder.history.operations.len();
         if is_watch(bytes) {
             let watch: Watch = parse(bytes, line)?;
-            builder.ignore_options(
-                Within::EtcdWatch,
-                watch.request.others.set_in_go().collect(),
-                line,
-            );
+            let options = watch.request.others.set_in_go().collect();
+            builder.ignore_flags(Within::EtcdWatch, Side::Call, options, first, line);
             builder.unknown_fields(Within::EtcdWatch, &mut unknown_fields::of_watch(&watch), line);
             revisions::add_watch(&watch, line, builder)?;
             for response in watch.responses.unwrap_or_default() {
@@ -91,10 +90,11 @@ pub(crate) fn read(
             }
         } else {
             let entry = parse(bytes, line)?;
-            builder.ignore_options(Within::EtcdRequest, unknown_fields::of_request(&entry), line);
-            let mut unknown = unknown_fields::of_response(&entry);
-            builder.unknown_fields(Within::EtcdRequest, &mut unknown, line);
             report.add(&entry, line, builder)?;
+            let [options, answers] =
+                [unknown_fields::of_request(&entry), unknown_fields::of_response(&entry)];
+            builder.ignore_flags(Within::EtcdRequest, Side::Call, options, first, line);
+            builder.ignore_flags(Within::EtcdRequest, Side::Answer, answers, first, line);
             report.whole.add(&entry, line, builder);
             revisions::add_answer(&entry, line, builder);
         }

@@ -68,7 +68,7 @@ pub(super) fn add_response(
     let (from, progress) =
         (positive(&fields.from, "from", line)?, positive(&fields.progress, "progress", line)?);
     if builder.counter().is_none() {
-        builder.notice(
+        builder.unchecked(
             "watches are not compared with writes, because the header lacks `versions`",
             line,
         );

@@ -90,7 +90,7 @@ const RULES: &[Rule] = &[
         let follower = peer(s, &["peer"], "to peer ")?;
         of_leader(s, Kind::Runs.seen().about(follower))
     }),
-    // The rest is written by Consul, Nomad and Vault around the library.
+    // The rest is written by Consul, Nomad, Vault and rqlite around the library.
     ("cluster leadership ", |s| match Sentence::word(s.after, "")? {
         "acquired" => Some(Kind::Led.seen()),
         "lost" if !s.after.contains("gained") => of_leader(s, Kind::LosesLeader.seen()),
@@ -105,6 +105,7 @@ const RULES: &[Rule] = &[
             .then(|| Kind::Stops.seen())
     }),
     ("marked as sealed", |_| Some(Kind::Stops.seen())),
+    ("stepping down as Leader before shutdown", |s| of_leader(s, Kind::HandsOver.seen())),
 ];
 
 const OUTDATED: Kind = Kind::Outdated { by_leader: false };
@@ -125,6 +126,7 @@ const COMPLAINTS: &[Complaint] = &[
     (&["Caught", "signal", "interrupt"], Problem::SIGNAL),
     (&["Caught", "\"signal\":15}"], Problem::SIGNAL),
     (&["Caught", "\"signal\":2}"], Problem::SIGNAL),
+    (&["received signal", "shutting down"], Problem::SIGNAL),
     (&["Vault shutdown triggered"], Problem::SIGNAL),
     (&["server starting leave"], Problem::LEAVE),
     (&["aborting election"], Problem::MEMBERSHIP),
