@@ -72,6 +72,7 @@ printed! {
     #[ignore = "slow"]
     adapters_prints_what_it_shows: "docs/adapters.md",
     linearizability_prints_what_it_shows: "docs/linearizability.md",
+    workloads_prints_what_it_shows: "docs/workloads.md",
     your_model_prints_what_it_shows: "docs/your-model.md",
     isolation_prints_what_it_shows: "docs/isolation.md",
     trace_validation_prints_what_it_shows: "docs/trace-validation.md",

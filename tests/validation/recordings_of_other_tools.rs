@@ -199,7 +199,7 @@ fn a_recording_that_is_incomplete_or_ambiguous_or_empty_is_unknown() {
             ("go.json --op-numbers get,put,withdraw", 2, "`withdraw` is not a known function"),
             ("zero.edn", 3, "proves nothing"),
             ("zero.edn --initial 1", 1, "not linearizable"),
-            ("invented.edn", 1, "not linearizable"),
+            ("invented.edn", 3, "if keys begin with [1]"),
             ("test.fressian", 2, "take history.edn beside it"),
         ],
     );
