@@ -53,7 +53,7 @@ const RECORDINGS: &[Row] = &[
     ("validate watch-gap.jsonl", 1, "breaks reliable-watches", ""),
     ("validate watch-start-revision.jsonl", 1, "breaks resumable-watches", ""),
     ("validate watch-one-key.jsonl", 0, ": linearizable", ""),
-    ("validate watch-no-header.jsonl", 0, ": linearizable", "reliable-watches"),
+    ("validate watch-no-header.jsonl", 3, "the header lacks `versions`", "reliable-watches"),
     ("validate unread-node", 0, ": linearizable", "n1, which got no final reads"),
     ("validate unfinished", 0, "is unfinished", "the rest of the run"),
     ("validate interrupted", 0, "was interrupted", "the rest of the run"),

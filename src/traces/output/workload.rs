@@ -31,6 +31,12 @@ pub(super) fn losses(history: &History, report: &WorkloadReport) -> String {
     let (words, level) = (WorkloadWords::new(history, report), report.options.level.name());
     let is_loss = |finding: &&workloads::Finding| finding.anomaly <= Anomaly::Diverged;
     match (report.findings.iter().find(is_loss), report.undecided) {
+        (Some(loss), _) if takes_last_reads(history, report) => {
+            format!(
+                "{}, unless the last reads came too early (--level {level})",
+                words.sentence(loss)
+            )
+        }
         (Some(loss), _) => format!("{} (--level {level})", words.sentence(loss)),
         (None, Some(_)) => format!("whether anything is lost is unknown; --level {level} says why"),
         (None, None) if report.verdict() == workloads::Verdict::Kept => {
@@ -38,6 +44,12 @@ pub(super) fn losses(history: &History, report: &WorkloadReport) -> String {
         }
         (None, None) => format!("nothing is lost, but the recording breaks --level {level} too"),
     }
+}
+
+/// Whether the last reads count as final, although nothing says that the system had settled.
+fn takes_last_reads(history: &History, report: &WorkloadReport) -> bool {
+    let is_unmarked = history.workload_end.is_none() && !report.options.has_final_reads;
+    is_unmarked && report.options.level == Level::Eventual && report.final_reads > 0
 }
 
 impl Judged for Workload {
@@ -90,8 +102,7 @@ impl Judged for Workload {
 
     fn notes(&self) -> Vec<String> {
         let Workload { history, report } = self;
-        let is_unmarked = history.workload_end.is_none() && !report.options.has_final_reads;
-        let unmarked = (is_unmarked && report.options.level == Level::Eventual && report.final_reads > 0)
+        let unmarked = takes_last_reads(history, report)
             .then_some("no read is marked as final, so the last reads count; they must wait until the system has settled");
         let overdrawn = report.violations().any(|one| one.anomaly == Anomaly::NegativeBalance);
         let overdrawn =

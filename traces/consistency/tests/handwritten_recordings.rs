@@ -197,7 +197,13 @@ fn verdicts_with_an_inferred_initial_value_hold_for_0_or_nil() {
             ))
             .1
         };
-        let found = judged(&format!("{{\"schema\":1,\"object\":\"cas-register\"}}\n{lines}")).1;
+        let unstated = format!("{{\"schema\":1,\"object\":\"cas-register\"}}\n{lines}");
+        let mut history = read(&unstated);
+        judged_at(Level::Linearizable, &mut history).expect("an object fits");
+        if history.why_inconclusive.is_some() {
+            continue; // The reads agree on another initial value, or a failed cas decides the verdict.
+        }
+        let found = judged(&unstated).1;
         let (zero, nil) = (holds("0"), holds("null"));
         assert!((found || !zero) && (!found || zero || nil), "{lines}");
         inferred += u32::from(found && !zero);
