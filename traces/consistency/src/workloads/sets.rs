@@ -7,6 +7,9 @@ use rustc_hash::{FxHashMap, FxHashSet};
 
 use super::{Anomaly, Item, Part, WorkloadReport};
 
+/// Stands for an element that nobody has tried to add.
+const NOT_ADDED: u32 = u32::MAX;
+
 /// An element that somebody has tried to add.
 struct Element {
     value: Value,
@@ -22,7 +25,8 @@ struct Element {
 struct Elements<'a> {
     part: &'a Part<'a>,
     all: Vec<Element>,
-    numbers: FxHashMap<Value, usize>,
+    /// For each distinct result of a read, the numbers of its elements, or [`NOT_ADDED`].
+    results: FxHashMap<Value, Vec<u32>>,
     /// For each element, the pass over a read that has last seen it. A read may list an element twice.
     seen_in: Vec<u32>,
     pass: u32,
@@ -72,15 +76,23 @@ impl<'a> Elements<'a> {
             });
             all[number].known = all[number].known.min(one.end());
         }
-        Elements { part, seen_in: vec![0; all.len()], all, numbers, pass: 0 }
+        let mut results = FxHashMap::default();
+        let number = |value| numbers.get(value).map_or(NOT_ADDED, |number| *number as u32);
+        for (_, read) in part.answers() {
+            let numbered = || part.elements(read.result).iter().map(number).collect();
+            results.entry(read.result).or_insert_with(numbered);
+        }
+        Elements { part, seen_in: vec![0; all.len()], all, results, pass: 0 }
     }
 
     /// Finds the times from which elements are known, and reports those that nobody had added.
     fn learn_from_reads(&mut self, report: &mut WorkloadReport) {
         let (part, mut unexpected) = (self.part, FxHashSet::default());
         for (read, one) in part.answers() {
-            for &value in part.elements(one.result) {
-                let element = self.numbers.get(&value).map(|number| &mut self.all[*number]);
+            for (&value, &number) in
+                part.elements(one.result).iter().zip(&self.results[&one.result])
+            {
+                let element = self.all.get_mut(number as usize);
                 match element.filter(|element| part.at(element.add).call <= one.end()) {
                     Some(element) => element.known = element.known.min(one.end()),
                     None if unexpected.insert(value) => {
@@ -95,11 +107,11 @@ impl<'a> Elements<'a> {
     /// Calls `each` once with every added element of a read, and marks it as seen in a new pass.
     fn visit(&mut self, read: u32, mut each: impl FnMut(usize, &mut Element)) {
         self.pass += 1;
-        for value in self.part.elements(self.part.at(read).result) {
-            if let Some(&number) = self.numbers.get(value)
-                && std::mem::replace(&mut self.seen_in[number], self.pass) != self.pass
+        for &number in &self.results[&self.part.at(read).result] {
+            if let Some(seen_in) = self.seen_in.get_mut(number as usize)
+                && std::mem::replace(seen_in, self.pass) != self.pass
             {
-                each(number, &mut self.all[number]);
+                each(number as usize, &mut self.all[number as usize]);
             }
         }
     }
