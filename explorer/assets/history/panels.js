@@ -76,7 +76,7 @@ export function OperationPanel({ history, operation, children }) {
     ['place in order', operation.order === null || operation.order === undefined ? null : count(operation.order + 1)],
   ].filter(([, value]) => value !== null && value !== undefined && value !== '');
   return html`<section class=${classes('panel', operation.core && 'violation')} aria-labelledby="operation-title">
-    <div class="panel-head"><h2 id="operation-title">Operation</h2>${operation.core && html`<span class="badge bad">${icon('flag')} ${operation === history.unordered && !history.hasTransactions ? 'cannot be ordered' : history.isFolded ? 'in the reason' : 'in the core'}</span>`}</div>
+    <div class="panel-head"><h2 id="operation-title">Operation</h2>${operation.core && html`<span class="badge bad">${icon('flag')} ${operation === history.unordered && !history.hasTransactions && !history.isCounted ? 'cannot be ordered' : history.isFolded ? 'in the reason' : 'in the core'}</span>`}</div>
     <p class="step-label">${label(history.told(operation), 4000)}</p>
     ${children}
     <dl class="facts">${rows.map(([name, value]) => html`<div key=${name}><dt>${name}</dt><dd>${label(value, 200)}</dd></div>`)}</dl>

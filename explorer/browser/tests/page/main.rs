@@ -28,6 +28,7 @@ mod screenshots;
 mod trace_page;
 mod transactions;
 mod verdict;
+mod workloads;
 
 use fantoccini::Locator;
 use quorate_browser::{Browser, Explorer, with_browser};
