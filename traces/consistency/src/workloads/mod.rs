@@ -54,7 +54,7 @@ pub fn check(history: &History, options: Options) -> Result<WorkloadReport, Misu
             Object::Counter => converging(&part, counters::check, options, &mut report),
             Object::Register => converging(&part, registers::check, options, &mut report),
             Object::Queue => queues::check(&part, options.level, &mut report),
-            Object::UniqueIds => unique_ids::check(&part, &mut report),
+            Object::UniqueIds => unique_ids::check(&part, &mut report)?,
             Object::Bank => bank::check(&part, &mut report),
         }
     }
