@@ -2,6 +2,7 @@
 
 use consistency::workloads::{Anomaly, Finding, Item, Object, Undecided, Verdict, WorkloadReport};
 use history::{History, Key, Timeline, short};
+use rustc_hash::FxHashSet;
 
 /// Number of values or nodes that a sentence lists. The JSON has all of them.
 const MOST_LISTED: usize = 8;
@@ -26,7 +27,10 @@ impl<'a> WorkloadWords<'a> {
             1 => format!("1 {noun} {one}"),
             count => format!("{count} {noun}s {many}"),
         };
-        let values = listed(items.iter().map(|item| self.value(item)));
+        let mut seen = FxHashSet::default();
+        let distinct =
+            Vec::from_iter(items.iter().filter(|item| seen.insert((item.key, item.value))));
+        let values = listed(distinct.into_iter().map(|item| self.value(item)));
         let lacking = || listed(self.readers(&finding.lacking).into_iter());
         let [elements_are, elements_were] =
             [subject("element", "is", "are"), subject("element", "was", "were")];
