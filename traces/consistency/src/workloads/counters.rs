@@ -25,7 +25,8 @@ pub(super) fn check(part: &Part<'_>, finals: &[u32], report: &mut WorkloadReport
         |read: u32| Item { expected: Some(expected), ..part.item(part.at(read).result, read) };
 
     let reads = part.answers().map(|(place, _)| place);
-    let invented = reads.clone().filter(|read| !(ever.0..=ever.1).contains(&count(*read)));
+    let is_possible = |read: &u32| (ever.0..=ever.1).contains(&count(*read));
+    let invented = reads.filter(|read| !is_possible(read));
     invented.for_each(|read| {
         report.add(Anomaly::Unexpected, Item { expected: Some(ever), ..item(read) })
     });
@@ -39,7 +40,6 @@ pub(super) fn check(part: &Part<'_>, finals: &[u32], report: &mut WorkloadReport
         let next = sums.partition_point(|(_, most)| *most < count(*read));
         sums.get(next).is_some_and(|(least, _)| *least <= count(*read))
     };
-    let is_possible = |read: &u32| (ever.0..=ever.1).contains(&count(*read));
     let wrong =
         Vec::from_iter(finals.iter().copied().filter(|read| is_possible(read) && !is_right(read)));
     if finals.iter().all(|read| count(*read) == count(finals[0])) {
