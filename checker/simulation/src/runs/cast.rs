@@ -10,6 +10,8 @@ pub(super) struct Cast {
     pub(super) keeps_order: bool,
     pub(super) has_clocks: bool,
     pub(super) shows_leaders: bool,
+    /// Whether the local rules can judge elections.
+    pub(super) shows_terms: bool,
     /// Whether there are own events, or may be.
     pub(super) has_own_events: bool,
     /// `None` unless the actors have virtual clocks.
@@ -22,12 +24,14 @@ impl Cast {
     pub(super) fn of(model: &dyn Steppable) -> Cast {
         let mut run = model.begin_anew();
         let shows_leaders = run.leads(0).is_some();
+        let shows_terms = run.replica(0).is_some_and(|replica| replica.term.is_some());
         let timers = run.offers().iter().filter(|offer| offer.act == Act::Timeout);
         Cast {
             actors: model.actors().max(1) as u16,
             keeps_order: model.keeps_order(),
             has_clocks: model.has_clocks(),
             shows_leaders,
+            shows_terms,
             has_own_events: timers
                 .clone()
                 .any(|offer| matches!(offer.purpose, Purpose::Own | Purpose::Unknown)),

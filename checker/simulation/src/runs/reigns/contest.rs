@@ -64,12 +64,17 @@ impl Reigns<'_, '_> {
         let can_stand = |actor: &mut u16| self.shown(*actor).term < Some(term);
         let candidates = Vec::from_iter(voters.extract_if(.., can_stand).take(count));
         let (reboot, heard) = pick(&mut self.random, &[(100, 100), (100, 100), (0, 100), (0, 50)]);
+        // After one hop, the votes are left for a later contest.
+        let hops = pick(&mut self.random, &[1, 2, 2, 2]);
         for candidate in candidates {
             self.leader = candidate;
             self.stand_in(term)?;
+            if self.random.bool() {
+                self.late_replies(self.walk.steps.len())?;
+            }
             self.group = vec![candidate];
             self.group.extend(voters.iter().filter(|_| self.random.u8(..100) < heard));
-            self.spread_until(2, |reigns| reigns.leads() == Some(true))?;
+            self.spread_until(hops, |reigns| reigns.leads() == Some(true))?;
             for voter in self.group.split_off(1) {
                 if self.happens(reboot) {
                     self.reboot(voter)?;

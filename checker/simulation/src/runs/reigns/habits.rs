@@ -6,10 +6,9 @@ use fastrand::Rng;
 use crate::runs::cast::Cast;
 use crate::runs::pick;
 
-/// The first four fields are counts, and the others chances in percent.
+/// The first three fields are counts, and the others chances in percent.
 #[derive(Clone, Copy)]
 pub(super) struct Habits {
-    pub(super) reigns: u8,
     /// The servers that stand at all.
     pub(super) rivals: u8,
     /// Elections before a candidate gives up.
@@ -34,8 +33,6 @@ pub(super) struct Habits {
     pub(super) weak: u8,
     /// It is weak just if the last one was not.
     pub(super) alternate: u8,
-    /// A minority hears a weak leader, and not nobody.
-    pub(super) minority: u8,
     /// A leader's messages stop arriving after a few hops.
     pub(super) brief: u8,
     /// They arrive one by one, and the reign ends with its first decision.
@@ -59,12 +56,9 @@ pub(super) struct Habits {
     pub(super) late_requests: u8,
     /// They arrive at the followers just when the leader has decided something.
     pub(super) overtaken: u8,
-    /// A leader gets any late message after a task, also one of its own reign.
-    pub(super) slow_replies: u8,
 }
 
 pub(super) const CALM: Habits = Habits {
-    reigns: 6,
     rivals: 2,
     tries: 3,
     tasks: 0,
@@ -76,7 +70,6 @@ pub(super) const CALM: Habits = Habits {
     regroup: 0,
     weak: 0,
     alternate: 0,
-    minority: 0,
     brief: 0,
     abdicate: 0,
     heartbeat: 0,
@@ -89,29 +82,14 @@ pub(super) const CALM: Habits = Habits {
     late_replies: 0,
     late_requests: 0,
     overtaken: 0,
-    slow_replies: 0,
 };
 
-/// Two candidates fight for voters that forget, or answer late.
-const DUEL: Habits = Habits { reboot: 50, abandon: 30, weak: 90, late_votes: 90, ..CALM };
-
-/// All servers stand, between many crashes.
-const BRAWL: Habits = Habits {
-    reigns: 8,
-    rivals: u8::MAX,
-    tries: 1,
-    tasks: 1,
-    reboot: 75,
-    everyone: 40,
-    weak: 60,
-    minority: 100,
-    brief: 100,
-    ..CALM
-};
+/// Two candidates fight for voters that answer late. Without terms, a wrong election shows only in what the leaders
+/// decide.
+const DUEL: Habits = Habits { tries: 1, tasks: 3, abandon: 30, weak: 10, late_votes: 90, ..CALM };
 
 /// Leaders append alone, and replicate a little when they return, as in the well-known Figure 8.
 pub(super) const LONELY_LEADERS: Habits = Habits {
-    reigns: 8,
     tries: 4,
     tasks: 6,
     everyone: 20,
@@ -127,12 +105,10 @@ pub(super) const LONELY_LEADERS: Habits = Habits {
 
 /// A minority acknowledges entries, which are overwritten before their leader returns.
 pub(super) const MINORITIES: Habits = Habits {
-    reigns: 5,
     tasks: 3,
     everyone: 85,
     last_leader: 100,
     alternate: 100,
-    minority: 100,
     brief: 50,
     heartbeat: 90,
     unanswered: 50,
@@ -159,7 +135,6 @@ const STRAGGLERS: Habits = Habits {
 
 /// Several requests of one leader are in flight, and overtake each other.
 const PIPELINE: Habits = Habits {
-    reigns: 3,
     rivals: u8::MAX,
     tasks: 10,
     regroup: 50,
@@ -171,13 +146,11 @@ const PIPELINE: Habits = Habits {
     late_requests: 50,
     overtaken: 90,
     unanswered: 20,
-    slow_replies: 30,
     ..CALM
 };
 
 /// A leader that was replaced still serves its clients.
 const SPLIT_BRAIN: Habits = Habits {
-    reigns: 5,
     tries: 2,
     tasks: 8,
     reboot: 15,
@@ -192,7 +165,6 @@ const SPLIT_BRAIN: Habits = Habits {
 
 /// Two leaders take turns at followers that keep restarting.
 const AMNESIA: Habits = Habits {
-    reigns: 5,
     tasks: 4,
     reboot: 60,
     comeback: 90,
@@ -205,7 +177,6 @@ const AMNESIA: Habits = Habits {
 
 /// Followers fall behind, and catch up by snapshots.
 const LONG_REIGNS: Habits = Habits {
-    reigns: 3,
     rivals: u8::MAX,
     tasks: 16,
     everyone: 60,
@@ -221,24 +192,19 @@ const LONG_REIGNS: Habits = Habits {
 
 /// Leaders change in the middle of own events, such as changes of the members.
 const UNFINISHED_CHANGES: Habits = Habits {
-    reigns: 9,
     rivals: u8::MAX,
     tries: 2,
     tasks: 6,
     comeback: 30,
     everyone: 10,
     weak: 20,
-    minority: 50,
     brief: 90,
     own_event: 75,
     ..CALM
 };
 
-/// The themes, each as often as its share of the runs.
-const THEMES: [Habits; 13] = [
-    DUEL,
-    BRAWL,
-    LONELY_LEADERS,
+/// The themes for all code, each as often as its share of the runs.
+const THEMES: [Habits; 9] = [
     LONELY_LEADERS,
     LONELY_LEADERS,
     MINORITIES,
@@ -246,32 +212,26 @@ const THEMES: [Habits; 13] = [
     PIPELINE,
     SPLIT_BRAIN,
     SPLIT_BRAIN,
-    AMNESIA,
     LONG_REIGNS,
     UNFINISHED_CHANGES,
 ];
 
+/// The further themes for code that shows no terms, in place of the local rules and of contests.
+const WITHOUT_TERMS: [Habits; 3] = [DUEL, Habits { reboot: 50, ..DUEL }, AMNESIA];
+
 impl Habits {
     pub(super) fn draw(cast: &Cast, random: &mut Rng) -> Habits {
-        let theme = match random.u8(..8) {
-            0 => Habits::blend(|| pick(random, &THEMES)),
+        match random.u8(..8) {
+            0 => {
+                let themes = [&THEMES[..], &WITHOUT_TERMS].concat();
+                Habits::blend(|| pick(random, &themes))
+            }
             // Three servers have no minority beside the leader.
             1 | 2 if cast.actors > 3 => MINORITIES,
             3 if cast.has_own_events => LONG_REIGNS,
             4 | 6 if cast.has_own_events => UNFINISHED_CHANGES,
-            5 if !cast.shows_leaders => pick(random, &[DUEL, AMNESIA]),
+            5 | 7 if !cast.shows_terms => pick(random, &WITHOUT_TERMS),
             _ => pick(random, &THEMES),
-        };
-        // Without roles, a wrong election shows only in what the leaders decide.
-        match theme.tasks < 2 && !cast.shows_leaders {
-            true => Habits {
-                tries: 1,
-                tasks: 3,
-                weak: 10,
-                reboot: pick(random, &[0, theme.reboot]),
-                ..theme
-            },
-            false => theme,
         }
     }
 
@@ -279,11 +239,10 @@ impl Habits {
     fn blend(mut theme: impl FnMut() -> Habits) -> Habits {
         let Habits { reboot, abandon, .. } = theme();
         let Habits { comeback, everyone, last_leader, regroup, .. } = theme();
-        let Habits { weak, alternate, minority, brief, abdicate, .. } = theme();
+        let Habits { weak, alternate, brief, abdicate, .. } = theme();
         let Habits { heartbeat, own_event, hushed, .. } = theme();
         let Habits { unanswered, delay, novelty, .. } = theme();
-        let Habits { late_votes, late_replies, late_requests, overtaken, slow_replies, .. } =
-            theme();
+        let Habits { late_votes, late_replies, late_requests, overtaken, .. } = theme();
         Habits {
             reboot,
             abandon,
@@ -293,7 +252,6 @@ impl Habits {
             regroup,
             weak,
             alternate,
-            minority,
             brief,
             abdicate,
             heartbeat,
@@ -306,7 +264,6 @@ impl Habits {
             late_replies,
             late_requests,
             overtaken,
-            slow_replies,
             ..theme()
         }
     }

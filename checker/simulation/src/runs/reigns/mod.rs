@@ -26,6 +26,10 @@ use super::walk::{GoesOn, LATE, RandomWalk};
 
 /// A number of hops after which most protocols are quiescent.
 const ALL_HOPS: u8 = 12;
+/// Limit on the reigns in a run. Figure 8 takes five, and not every candidate wins.
+const REIGNS: usize = 8;
+/// One run of this many has contests. They bring about the wrong elections that the local rules then see.
+const CONTEST_EVERY: u8 = 6;
 
 /// Breaks when the run has ended.
 type Flow<T = ()> = ControlFlow<(), T>;
@@ -66,6 +70,9 @@ pub(super) fn run<'m>(
     mut random: Rng,
     goes_on: GoesOn<'_, 'm>,
 ) {
+    if cast.shows_terms && random.u8(..CONTEST_EVERY) == 0 {
+        return contest(cast, walk, random, goes_on);
+    }
     let habits = Habits::draw(cast, &mut random);
     run_with(habits, cast, walk, random, goes_on);
 }
@@ -105,7 +112,7 @@ fn run_with<'m>(
         let _ = (0..pick(&mut reigns.random, &[1, 3])).try_for_each(|_| reigns.takeover(false));
         return;
     }
-    let _ = (0..habits.reigns).try_for_each(|_| {
+    let _ = (0..REIGNS).try_for_each(|_| {
         let next = reigns.random.usize(1..rivals.len().max(2)) % rivals.len();
         rivals.swap(0, next);
         reigns.reign(rivals[0])
@@ -272,9 +279,6 @@ impl<'a, 'm> Reigns<'a, 'm> {
             if self.happens(self.habits.late_replies) {
                 self.late_replies(self.began)?;
             }
-            if self.happens(self.habits.slow_replies) {
-                self.straggle(self.leader)?;
-            }
             if !self.happens(self.habits.hushed) {
                 self.tell(reach)?;
             }
@@ -313,7 +317,7 @@ impl<'a, 'm> Reigns<'a, 'm> {
         };
         if self.was_weak {
             let minority = usize::from(self.cast.actors) / 2;
-            if minority < 2 || !self.happens(self.habits.minority) {
+            if minority < 2 {
                 return 0;
             }
             self.group[1..].reverse();
