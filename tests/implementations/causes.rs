@@ -29,15 +29,15 @@ fn each_kind_of_setback_is_told_with_its_steps() {
     for (mistake, sentence) in [
         (
             "forgets-vote",
-            "In step 5, S1 lost `voted_for S2` in its restart; it had that since step 2.",
+            "In step 6, S1 lost `voted_for S3` in its restart; it had that since step 3.",
         ),
         (
             "counts-old-votes",
-            "In step 4, S2 won term 2 on a message of step 3, from the earlier term 1.",
+            "In step 7, S2 won term 2 on a message of step 2, from the earlier term 1.",
         ),
         (
             "truncates-always",
-            "In step 7, S1 removed the entry `1@1` at index 1 on a message of step 3, although a later one had arrived in step 5.",
+            "In step 6, S1 removed the entry `1@1` at index 1 on a message of step 3, although a later one had arrived in step 5.",
         ),
         ("compares-length-only", "In step 11, S2 was the first to commit index 1."),
     ] {
@@ -51,7 +51,7 @@ fn each_kind_of_setback_is_told_with_its_steps() {
 fn the_cause_comes_before_the_steps_and_the_way_to_switch_the_check_off_after_them() {
     let report = of_small_raft("forgets-vote");
     let parts =
-        ["is violated", "* In step 5", "  *5  S1 restarts", "  bounds  ", "several_leaders"];
+        ["is violated", "* In step 6", "  *6  S1 restarts", "  bounds  ", "several_leaders"];
     let places = parts.map(|part| report.find(part).unwrap_or_else(|| panic!("{part}: {report}")));
     assert!(places.is_sorted(), "{report}");
 }

@@ -91,7 +91,7 @@ fn a_counterexample_still_shows_after_a_step_has_got_a_new_pause() {
 #[test]
 fn a_suspicion_after_many_crashes_suggests_the_bound_that_clears_it() {
     let printed = shell(
-        "quorate simulate --runs 80 -- python3 -B diskless.py undeclared",
+        "quorate simulate --runs 160 -- python3 -B diskless.py undeclared",
         Path::new(ADAPTERS),
     );
     assert!(
@@ -99,6 +99,6 @@ fn a_suspicion_after_many_crashes_suggests_the_bound_that_clears_it() {
         "{}",
         printed.stdout
     );
-    assert_eq!(on("simulate", "--runs 80 --set down=1", "diskless.py undeclared").0, 0);
+    assert_eq!(on("simulate", "--runs 160 --set down=1", "diskless.py undeclared").0, 0);
     assert_eq!(on("simulate", "--runs 80", "diskless.py gives-up").0, 3);
 }

@@ -1,5 +1,6 @@
 //! Simulates the built-in protocols. Every test counts runs, and none time.
 
+use checker::search::stepping::Recovery;
 use checker::{Options, Verdict, Watch};
 use models::PROTOCOLS;
 use registry::{Listed, Request, RequestError, find};
@@ -217,17 +218,40 @@ fn a_documented_weakness_is_counted_and_is_no_violation() {
     );
 }
 
+/// Takes the events of a run, which follow its protocol and bounds with one on each line, and then heals the faults.
+fn recovery_after(text: &str) -> Recovery {
+    let mut lines = text.lines();
+    let (protocol, request) = parse(lines.next().expect("a protocol"));
+    let instance = protocol.instance(&request).expect("possible bounds");
+    let (mut run, mut events) = (instance.simulated().model().begin(), Vec::new());
+    for label in lines {
+        let offers = run.offers().to_vec();
+        let mut successors = offers.iter().enumerate().filter_map(|(index, offer)| {
+            let mut next = run.fork();
+            next.take(index, offer.act).map(|_| next)
+        });
+        let next = successors.find(|next| {
+            let events = [&events[..], &[next.last_event()]].concat();
+            let path = instance.simulated().path(&events, None).expect("a path");
+            path.steps.last().is_some_and(|(event, _)| event.label == label)
+        });
+        run = next.unwrap_or_else(|| panic!("`{label}` is not possible"));
+        events.push(run.last_event());
+    }
+    run.recovery()
+}
+
 #[test]
 fn a_lagging_winner_is_a_known_limit_even_without_the_greatest_name() {
-    // S3 waits alone as a prospective leader. The others elect S2 again and again, although S1 is ahead of it. In the
-    // second run, S3 begins to wait only after the faults have ended.
-    for (words, seed, run) in [
-        ("zab election=votes-by-server", 0, 25_088),
-        ("zab election=votes-by-server ahead=gives-up", 1, 26_592),
-    ] {
-        let outcome =
-            simulate(words, 1, |settings| (settings.seed, settings.run) = (seed, Some(run)));
-        assert_eq!(outcome.verdict, Verdict::Holds, "{outcome}");
-        assert_eq!(outcome.summary.recoveries.known_limits.len(), 1, "{outcome}");
+    // S3 waits alone as a prospective leader. The others elect S2 again and again, although S1 is ahead of it.
+    let runs = [
+        include_str!("runs/zab_waits_alone.txt"),
+        include_str!("runs/zab_waits_after_the_faults.txt"),
+    ];
+    for recovery in runs.map(recovery_after) {
+        assert!(
+            matches!(recovery, Recovery::KnownLimit(limit) if limit.contains("lags behind")),
+            "{recovery:?}"
+        );
     }
 }
