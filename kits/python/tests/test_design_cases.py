@@ -133,6 +133,16 @@ def test_random_runs_do_not_pass_with_a_message_without_effect_or_an_undeclared_
     assert re.match("3 .*`shop.place` is fair", run_design("simulate design.py --runs 50", design("goal_undecided")))
 
 
+def test_random_runs_do_not_try_all_orders_of_many_messages_for_a_goal(run_design):
+    text = design(
+        "goal_undecided",
+        ("self.orders += 1", "self.orders += 24"),
+        ('self.send("billing", self.orders)', 'for order in range(24): self.send("billing", order)'),
+    )
+    report = run_design("simulate design.py --runs 40 --set shop.place=1", text)
+    assert re.match("3 .*`goal: all are charged`", report), report
+
+
 @pytest.mark.parametrize(
     "test",
     [

@@ -24,10 +24,10 @@ const LONGEST_DIVE: usize = 100;
 /// Number of states beyond the bounds that a search may visit, which can take some seconds.
 const BUDGET: usize = 20_000;
 
-/// That number after a search has failed.
+/// That number once the goal is known not to hold.
 const SMALL_BUDGET: usize = 200;
 
-/// A search may visit so many times more states within the bounds.
+/// A search may visit so many times more states within the bounds. Random runs do not keep to those.
 const WITHIN_BOUNDS: usize = 50;
 
 /// Number of states of nodes that actions of undeclared fairness may produce beyond the bounds. Each takes a request
@@ -105,8 +105,18 @@ impl Search<'_> {
         match of_end {
             Prospect::Reachable => self.note(path, of_end),
             _ if path.is_empty() => of_end,
+            // The messages of a random run can have too many orders, and the runs come to simpler states anyway.
+            _ if self.is_sampling() => {
+                let key = start.key;
+                let prospect = self.explore(start, SMALL_BUDGET);
+                prospect.unwrap_or_else(|| self.note([key], Prospect::Undecided))
+            }
             _ => self.decide(start),
         }
+    }
+
+    fn is_sampling(&self) -> bool {
+        self.system.protocol().signals.is_sampling.load(Relaxed)
     }
 
     fn is_stopped(&self) -> bool {
@@ -131,7 +141,7 @@ impl Search<'_> {
 
     fn decide(&mut self, start: Visit) -> Prospect {
         let key = start.key;
-        match self.explore(start) {
+        match self.explore(start, self.memory.budget()) {
             Some(prospect) => prospect,
             None if self.is_stopped() => Prospect::Undecided,
             None => {
@@ -142,12 +152,12 @@ impl Search<'_> {
     }
 
     /// Visits the states that follow, those with the fewest steps beyond the bounds first. `None` if they are too many.
-    fn explore(&mut self, start: Visit) -> Option<Prospect> {
+    fn explore(&mut self, start: Visit, budget: usize) -> Option<Prospect> {
         let first = start.key;
         let mut parents = FxHashMap::from_iter([(first, None)]);
         let mut waiting = VecDeque::from([(start, false)]);
-        let mut left = self.memory.budget() * WITHIN_BOUNDS;
-        let mut cost = 1;
+        let mut left = budget * WITHIN_BOUNDS;
+        let mut has_left_bounds = false;
         let mut assumed_values = FxHashSet::default();
         // The result if no state has the goal, or `None` once a state was left out.
         let mut otherwise = Some(Prospect::Lost);
@@ -157,15 +167,15 @@ impl Search<'_> {
             } else if is_flooded(&from.state) {
                 otherwise = None;
                 continue;
-            } else if is_beyond {
-                cost = WITHIN_BOUNDS;
             }
+            has_left_bounds |= is_beyond;
+            let cost = if has_left_bounds || self.is_sampling() { WITHIN_BOUNDS } else { 1 };
             for next in Vec::from_iter(self.successors(&from, is_beyond)) {
                 if parents.contains_key(&next.key) {
                     continue;
                 }
                 left = left.checked_sub(cost)?;
-                if self.is_assumed && cost == WITHIN_BOUNDS {
+                if self.is_assumed && has_left_bounds {
                     assumed_values.extend(next.state.aux.nodes.iter().copied());
                 }
                 match self.known(next.key, &next.state) {
@@ -232,7 +242,7 @@ impl Search<'_> {
         match event {
             Event::Timeout { timer: Timer::Task(_, action), .. } => {
                 action.limit.is_some_and(|limit| {
-                    self.system.protocol().signals.is_sampling.load(Relaxed)
+                    self.is_sampling()
                         || from.state.spent.timers[limit]
                             >= self.system.environment().timers[limit].1
                 })
