@@ -1,4 +1,7 @@
-"""A design whose roles follow random tables. `SEED` in the environment selects it."""
+"""A design whose roles follow random tables. `SEED` in the environment selects it.
+
+`WITHOUT_GOALS` drops its goals.
+"""
 
 import functools
 import os
@@ -133,7 +136,7 @@ def add_properties(design, spec, pair):
 
     reaches.__name__, leaves.__name__ = f"reaches {pair}", f"leaves {pair}"
     design.sometimes(reaches)
-    if spec.has_goals:
+    if spec.has_goals and "WITHOUT_GOALS" not in os.environ:
         design.goal(leaves)
 
 

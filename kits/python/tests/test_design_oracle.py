@@ -19,6 +19,8 @@ CROWDED = 4
 VERY_CROWDED = 7
 # Ends the search of the few designs in which nodes answer each other's retries with ever more messages.
 MOST_STATES = 100_000
+# The same for those whose queues grow by one message at a time. The finite designs have a depth of about 30.
+MOST_STEPS = 100
 
 
 def shortest(distances, is_wanted):
@@ -106,22 +108,38 @@ def differences_of_goal(report, found, pair, oracle, distances):
         yield f"the goal is {found}, but a state is stuck after {stuck(fair)} or {stuck(possibly_fair)} steps"
 
 
+def check(**variables):
+    options = ["--keep-going", "--format=json", f"--max-states={MOST_STATES}", f"--max-depth={MOST_STEPS}"]
+    command = [program(), "check", random_design.__file__, *options]
+    return json.loads(subprocess.run(command, capture_output=True, text=True, env=os.environ | variables).stdout)
+
+
+def brute_forces(spec):
+    """Yields ever more thorough ones. Each further message in flight multiplies the time."""
+    yield BruteForce(spec, CROWDED)
+    if spec.flavour == "timed":
+        # In whole seconds, deadlines are equal that in real time have one order only.
+        yield BruteForce(spec, CROWDED, ties=False)
+    else:
+        yield from (BruteForce(spec, crowded) for crowded in range(CROWDED + 1, VERY_CROWDED + 1))
+
+
 @pytest.mark.parametrize("seed", SEEDS)
 def test_verdicts_and_shortest_paths_are_those_of_a_brute_force(seed, monkeypatch, tmp_path):
     monkeypatch.setenv("STATES", str(tmp_path / "states"))
     monkeypatch.setenv("SEED", str(seed))
-    options = ["--keep-going", "--format=json", f"--max-states={MOST_STATES}"]
-    result = subprocess.run([program(), "check", random_design.__file__, *options], capture_output=True, text=True)
-    spec, report = tables(seed), json.loads(result.stdout)
-    if "ever more copies" in result.stdout + result.stderr or not report["complete"]:
-        assert spec.flavour == "retrying"
-    if "properties" not in report:
-        return
+    spec, report = tables(seed), None
+    if spec.flavour == "retrying":
+        # Among endless states, goals take minutes, and are not compared.
+        report = check(WITHOUT_GOALS="1")
+        if "error" in report:
+            assert "ever more copies" in report["error"]["message"]
+            return
+    if not report or (report["complete"] and spec.has_goals):
+        report = check()
+        assert report["complete"]
     seen = [ast.literal_eval(line) for line in (tmp_path / "states").read_text().splitlines()]
-    found = list(differences(report, seen, BruteForce(spec, CROWDED)))
-    if found and spec.flavour == "timed":
-        # In whole seconds, deadlines are equal that in real time have one order only.
-        found = list(differences(report, seen, BruteForce(spec, CROWDED, ties=False)))
-    elif found:
-        found = list(differences(report, seen, BruteForce(spec, VERY_CROWDED)))
+    for oracle in brute_forces(spec):
+        if not (found := list(differences(report, seen, oracle))):
+            break
     assert not found
