@@ -31,7 +31,7 @@ def test_naps_and_pings_change_no_verdict_and_at_most_double_the_requests():
 
 @pytest.mark.parametrize("words", ["naps tick", "naps gossips tick"])
 def test_naps_end_between_ticks(words):
-    assert simulate("--runs=8", words)["verdict"] == "no-violation"
+    assert simulate("--runs=24", words)["verdict"] == "no-violation"
 
 
 def test_a_voter_that_naps_does_not_tie_with_every_candidate():
