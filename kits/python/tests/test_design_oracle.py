@@ -136,6 +136,7 @@ def test_verdicts_and_shortest_paths_are_those_of_a_brute_force(seed, monkeypatc
             assert "ever more copies" in report["error"]["message"]
             return
     if not report or (report["complete"] and spec.has_goals):
+        (tmp_path / "states").unlink(missing_ok=True)
         report = check()
         assert report["complete"]
     seen = [ast.literal_eval(line) for line in (tmp_path / "states").read_text().splitlines()]
