@@ -107,9 +107,7 @@ impl Search<'_> {
             _ if path.is_empty() => of_end,
             // The messages of a random run can have too many orders, and the runs come to simpler states anyway.
             _ if self.is_sampling() => {
-                let key = start.key;
-                let prospect = self.explore(start, SMALL_BUDGET);
-                prospect.unwrap_or_else(|| self.note([key], Prospect::Undecided))
+                self.try_to_decide(start, SMALL_BUDGET).unwrap_or(Prospect::Undecided)
             }
             _ => self.decide(start),
         }
@@ -140,14 +138,22 @@ impl Search<'_> {
     }
 
     fn decide(&mut self, start: Visit) -> Prospect {
+        self.try_to_decide(start, self.memory.budget()).unwrap_or_else(|| {
+            self.memory.failures += 1;
+            Prospect::Undecided
+        })
+    }
+
+    /// Returns `None` if the budget is too small, and then keeps the state as undecided.
+    fn try_to_decide(&mut self, start: Visit, budget: usize) -> Option<Prospect> {
         let key = start.key;
-        match self.explore(start, self.memory.budget()) {
-            Some(prospect) => prospect,
-            None if self.is_stopped() => Prospect::Undecided,
+        match self.explore(start, budget) {
+            None if self.is_stopped() => Some(Prospect::Undecided),
             None => {
-                self.memory.failures += 1;
-                self.note([key], Prospect::Undecided)
+                self.note([key], Prospect::Undecided);
+                None
             }
+            decided => decided,
         }
     }
 
