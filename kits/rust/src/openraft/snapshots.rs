@@ -19,6 +19,7 @@ pub(super) struct Durable<T> {
     disk: Disk,
 }
 
+#[expect(clippy::result_large_err, reason = "the error is that of openraft's traits")]
 pub(super) async fn restore<C: TypeConfig, M: RaftStateMachine<C>>(
     mut inner: M,
     disk: Disk,
