@@ -46,13 +46,16 @@ pub(super) fn guesses(judged: Judged<'_>) -> Vec<Guess<'_>> {
 
 /// Lines may be in another order than their times, as when the logs of clients were joined.
 fn times<'a>(history: &History) -> Option<Guess<'a>> {
-    let time = |position: u64| *history.line_times.get(position as usize)?;
-    let mut lines = Vec::from_iter(
-        history.operations.iter().filter(|one| one.line > 0).flat_map(|one| [one.call, one.end()]),
-    );
-    lines.retain(|position| *position != u64::MAX && history.ignored.is_order_assumed);
+    if !history.ignored.is_order_assumed {
+        return None;
+    }
+    let with_time =
+        |position: u64| Some((position, (*history.line_times.get(position as usize)?)?));
+    let operations = history.operations.iter().filter(|one| one.line > 0);
+    let positions = operations.flat_map(|one| [one.call, one.end()]).filter(|at| *at != u64::MAX);
+    let mut lines = positions.map(with_time).collect::<Option<Vec<_>>>()?;
     lines.sort_unstable();
-    let is_contradicted = !lines.into_iter().map(time).collect::<Option<Vec<_>>>()?.is_sorted();
+    let is_contradicted = !lines.is_sorted_by_key(|(_, time)| time);
     let guess = Guess::new(
         "the field `time` counts, and not the order of the lines",
         "give --clock time if so, and --clock order if not",

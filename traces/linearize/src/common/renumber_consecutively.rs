@@ -20,6 +20,7 @@ impl ConsecutiveNumbers {
     }
 
     /// Returns the new number for `number`, and assigns one at the first lookup.
+    #[inline]
     pub fn of(&mut self, number: u32) -> u32 {
         let known = match self.small.get_mut(number as usize) {
             Some(known) => known,
