@@ -61,10 +61,9 @@ impl Node {
             resume_unwind(Box::new("a crash can come within a handler"));
         }
         // No event comes before the first start, so that chooses its crash itself.
-        let is_first_start = call == Call::Start { disk: None };
         match before.reserved_crashes {
             1.. if !partial.is_empty() => whole.clear(),
-            0 if is_first_start => {}
+            0 if call == Call::FIRST_START => {}
             _ => partial.clear(),
         }
         [whole, partial]
@@ -140,7 +139,9 @@ impl Node {
         let timer = |task: &Task| Some(Timer::Task(*task, self.actions[task.action]?));
         let may_reserve =
             self.crashes_within.is_some_and(|within| state.reserved_crashes < within.most);
-        let crash = (may_reserve && state.phase == Phase::Ready).then_some(Timer::Crash);
+        // A node that crashes within its first start is never ready, and can crash within its restart too.
+        let has_settled = matches!(state.phase, Phase::Ready | Phase::Crashing(_));
+        let crash = (may_reserve && has_settled).then_some(Timer::Crash);
         state.enabled.iter().filter_map(timer).chain(crash)
     }
 }

@@ -42,6 +42,11 @@ pub(crate) enum Call {
     Receive { state: Value, from: usize, message: Value },
 }
 
+impl Call {
+    /// The start of a node that has had no earlier life.
+    pub(crate) const FIRST_START: Call = Call::Start { disk: None };
+}
+
 /// The result of a call for some choices. It has an `error`, or a `disk` with a `state` or a `crash`.
 #[derive(Deserialize)]
 #[serde(bound = "V: Deserialize<'de>")]

@@ -112,7 +112,8 @@ fn record_timers(world: &mut Cow<'_, World>, step: &Step<'_, Designed>) {
         fired: fired.as_ref(),
         started: &started,
         set: step.after.map_or(&[], |node| node.enabled),
-        is_first: matches!(step.cause, Cause::Start),
+        is_first: matches!(step.cause, Cause::Start)
+            || choice_of(step.before).is_some_and(|input| input.call == Call::FIRST_START),
     };
     if let Some(changed) = clocks.after(&change) {
         world.to_mut().clocks = Some(Arc::new(changed));

@@ -63,8 +63,10 @@ class BruteForce:
         kept, lost = state.nodes[at]
         outcomes = self.spec.steps[self.role(at), (kept, 0 if lost == DOWN else lost), event]
         results = {self.run(state, at, node, effects) for node, effects in outcomes}
+        # A choice is a step even if it only decides about a mark that the history has already.
+        unmarked = {self.run(state._replace(is_marked=False), at, node, effects) for node, effects in outcomes}
         for result in results:
-            yield Event(budgets, result, len(results) > 1 or self.spec.flavour != "plain")
+            yield Event(budgets, result, len(unmarked) > 1 or self.spec.flavour != "plain")
         if not self.spec.is_atomic[self.role(at)] and self.spec.crash[self.role(at)] != "never":
             for node, effects in outcomes:
                 for done in self.crash_points(state, at, node, effects):

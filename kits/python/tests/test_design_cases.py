@@ -76,6 +76,37 @@ def test_a_crash_within_a_handler_is_replayed_until_the_repair(run_design):
     assert run_design("replay saved.json design.py", design("ack_before_write", WRITE_FIRST)).startswith("0 ")
 
 
+def test_a_node_can_crash_within_its_first_start_and_within_its_restart(run_design):
+    text = """
+    from quorate import Design, Role
+    design = Design(crashes=2)
+
+    @design.role(crash="restarts", disk=["has_joined"])
+    class Member(Role):
+        def __init__(self):
+            self.has_joined = False
+
+        def start(self):
+            if not self.has_joined:
+                self.send("club", "Join")
+                self.has_joined = True
+
+    @design.role()
+    class Club(Role):
+        def __init__(self):
+            self.fees = 0
+
+        def receive(self, sender, message):
+            self.fees += 1
+
+    @design.invariant
+    def pays_at_most_twice(world):
+        return world["club"].fees <= 2
+    """
+    assert re.match("0 ", report := run_design("check design.py --set crashes=1", text)), report
+    assert re.match("1 (.*crashes within its step){2}", report := run_design("check design.py", text)), report
+
+
 def test_a_broadcast_can_reach_only_some_and_the_history_goes_with_its_first_message(run_design):
     text = """
     from quorate import Design, Role, action
@@ -291,6 +322,28 @@ def test_a_choice_in_a_timer_takes_no_time(run_design):
         return world.history == sorted(world.history)
     """
     assert re.match("0 ", report := run_design("check design.py", text)), report
+
+
+@pytest.mark.parametrize("first", ["clock1", "clock2"])
+def test_any_node_can_start_first_although_its_start_has_a_choice(run_design, first):
+    text = f"""
+    from quorate import Design, Role, timer
+    design = Design(drift=0, history=[])
+
+    @design.role(count=2)
+    class Clock(Role):
+        def start(self):
+            self.start_timer(self.choose([5, 6]) if self.name == "{first}" else 3, self.ring)
+
+        @timer()
+        def ring(self):
+            self.history.append(self.name)
+
+    @design.invariant
+    def rings_later(world):
+        return world.history[:1] != ["{first}"]
+    """
+    assert re.match("1 .*`rings later` is violated", report := run_design("check design.py", text)), report
 
 
 def test_a_design_has_bounds_of_its_own(run_design):
