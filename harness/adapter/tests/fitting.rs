@@ -28,7 +28,7 @@ fn bounds_grow_until_the_leader_changes_unless_they_are_set() {
     assert_eq!(outcome.verdict, Verdict::Holds);
     let stages = &outcome.facts.stages;
     assert_eq!((stages[0].result, stages[0].unit), ("exhausted", "set-state"));
-    assert_eq!((stages[1].result, stages[1].size), ("sampled", 360));
+    assert_eq!((stages[1].result, stages[1].size), ("sampled", 480));
     assert!(
         stages
             .iter()

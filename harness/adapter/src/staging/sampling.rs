@@ -10,8 +10,8 @@ use super::Staging;
 use crate::error::Error;
 use crate::model::bounds::SERVERS;
 
-/// Number of random runs: three times as many as nearly all planted bugs need with three servers.
-const RUNS: u64 = 360;
+/// Number of random runs. PySyncObj's `refusal-raises-match` needs about 450, and the other planted bugs at most 120.
+const RUNS: u64 = 480;
 /// Number of random runs for servers with clocks. Each tick counts against a bound, so a search reaches little there.
 const RUNS_WITH_CLOCKS: u64 = 1_600;
 /// Number of random runs with five servers, for the bugs that three cannot show. No local rule sees a match index that
