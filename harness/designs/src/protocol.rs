@@ -84,7 +84,7 @@ impl Designed {
     fn leads(&self, node: &State) -> Option<bool> {
         let nodes = &self.code.setup.nodes;
         let peers = nodes.iter().filter(|(_, role)| *role == nodes[node.at].1).count();
-        let first = &self.code.outcomes(node.at, Call::Start { disk: None })[0].enabled;
+        let first = &self.code.outcomes(node.at, Call::FIRST_START)[0].enabled;
         (peers >= SMALLEST_CLUSTER && !first.is_empty())
             .then(|| first.iter().any(|task| !node.enabled.contains(task)))
     }
