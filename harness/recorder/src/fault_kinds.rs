@@ -46,6 +46,10 @@ pub enum Fault {
     Clock,
     /// Like [`Fault::Kill`], and loses or tears what the node has not synced.
     PowerLoss,
+    /// Shuts a node down, and flips bits in one of its files or truncates it. Hits only a minority of the nodes.
+    Corrupt,
+    /// Lets calls on the disk of a node fail with `EIO` or `ENOSPC`. When the fault ends, the node is rebooted.
+    DiskError,
 }
 
 /// The moment for which a fault waits.
@@ -65,7 +69,14 @@ pub(crate) enum Aim {
 }
 
 /// The faults that only the supervisor can cause.
-const SUPERVISED: [Fault; 4] = [Fault::Disconnect, Fault::Stall, Fault::Clock, Fault::PowerLoss];
+const SUPERVISED: [Fault; 6] = [
+    Fault::Disconnect,
+    Fault::Stall,
+    Fault::Clock,
+    Fault::PowerLoss,
+    Fault::Corrupt,
+    Fault::DiskError,
+];
 
 impl Fault {
     /// Returns the faults that have names.
@@ -119,6 +130,8 @@ impl Fault {
             Fault::Stall => "stall",
             Fault::Clock => "clock",
             Fault::PowerLoss => "power-loss",
+            Fault::Corrupt => "corrupt",
+            Fault::DiskError => "disk-error",
         }
     }
 
@@ -126,6 +139,12 @@ impl Fault {
     #[must_use]
     pub fn is_kill(self) -> bool {
         matches!(self, Fault::Kill | Fault::KillAfterAck | Fault::PowerLoss)
+    }
+
+    /// Whether a server may stop after this fault, so that only wrong answers and lost data accuse it.
+    #[must_use]
+    pub fn breaks_disk(self) -> bool {
+        matches!(self, Fault::Corrupt | Fault::DiskError)
     }
 
     /// Whether the fault hits only the messages between nodes.
@@ -137,14 +156,14 @@ impl Fault {
     /// Whether the fault has an effect only if the supervisor hinders a call by it.
     #[must_use]
     pub fn can_miss(self) -> bool {
-        self.is_of_network() || matches!(self, Fault::SlowDisk | Fault::Stall)
+        self.is_of_network() || matches!(self, Fault::SlowDisk | Fault::Stall | Fault::DiskError)
     }
 
     /// Whether the fault makes sense in a cluster of this size.
     pub(crate) fn fits(self, nodes: usize) -> bool {
         match self {
             Fault::Network(links) => links.fits(nodes),
-            Fault::Wipe => nodes > 2,
+            Fault::Wipe | Fault::Corrupt => nodes > 2,
             _ => nodes > 1 || !self.is_of_network(),
         }
     }
@@ -162,7 +181,7 @@ impl Fault {
 
     /// Whether the fault keeps a node busy with its disk. The node still serves clients.
     pub(crate) fn is_of_disk(self) -> bool {
-        matches!(self, Fault::SlowDisk | Fault::Compact | Fault::Defragment)
+        matches!(self, Fault::SlowDisk | Fault::Compact | Fault::Defragment | Fault::DiskError)
     }
 }
 

@@ -322,6 +322,11 @@ impl Schedule {
                     step.target
                 )));
             }
+            if step.fault == Fault::Corrupt && !step.fault.fits(nodes) {
+                return Err(Error::Plan(format!(
+                    "`corrupt` hits only a minority, so it needs 3 nodes, but there are {nodes}"
+                )));
+            }
             if let Fault::Network(links) = step.fault
                 && !links.fits(nodes)
             {

@@ -28,7 +28,7 @@ pub const ABORT: &str = "abort";
 /// The words before the name of the signal, in the note of an [`ABORT`] that is a crash.
 pub const DIED_OF: &str = "died of";
 
-/// The name in [`FAULTS`] of a node's end while a clock was wrong, which a correct server may choose.
+/// The name in [`FAULTS`] of a node's end at a wrong clock or a broken disk, which a correct server may choose.
 pub const STOP: &str = "stop";
 
 /// Name of the file with the responses of watches.

@@ -11,6 +11,10 @@ pub(crate) const RECIPE: u64 = 2;
 pub(crate) const TARGETS: u64 = 3;
 /// The pauses between compactions, and between defragmentations.
 pub(crate) const MAINTENANCE: u64 = 4;
+/// The liberties of a run in a search.
+pub(crate) const LIBERTIES: u64 = 5;
+/// The kind of an error of a disk.
+pub(crate) const DISK_ERRORS: u64 = 6;
 /// Plus the number of a client: its operations.
 pub(crate) const WORKLOADS: u64 = 1000;
 /// Plus the number of a client: the times and the nodes of its calls.

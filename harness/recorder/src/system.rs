@@ -73,6 +73,8 @@ pub trait System: Sync {
             | Fault::Disconnect
             | Fault::Stall
             | Fault::Clock
+            | Fault::Corrupt
+            | Fault::DiskError
             | Fault::PowerLoss => has(Fault::Kill) && !self.is_embedded(),
             Fault::Network(_) => has(Fault::Kill) && has(Fault::Partition),
             Fault::Compact | Fault::Defragment => self.has_watches(),

@@ -9,6 +9,8 @@ use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
 
+use crate::liberty::{Liberties, Liberty};
+
 /// Where the processes of a run see [`Job::directory`], so that its real path cannot change the run.
 pub const DIRECTORY: &str = "/tmp/quorate-run";
 
@@ -33,8 +35,10 @@ pub struct Job {
     pub directory: PathBuf,
     /// Seed of all choices.
     pub seed: u64,
-    /// Whether writes are followed, which a loss of power needs.
+    /// Whether writes are followed, which a loss of power and an error of a disk need.
     pub follows_disks: bool,
+    /// How harsh its disks and its network may be.
+    pub liberties: Liberties,
     /// Whether an early end kills all processes at once. Otherwise, the first one learns of it, and ends the run.
     pub is_disposable: bool,
     /// Processor time after which a thread without a system call counts as spinning.
@@ -96,7 +100,7 @@ pub(crate) enum Event {
 }
 
 impl Job {
-    /// Returns a job with the seed 0 and without environment variables, which works in [`DIRECTORY`].
+    /// Returns a job with the seed 0, the liberties of XFS and no environment variables, which works in [`DIRECTORY`].
     #[must_use]
     pub fn new(host: PathBuf, command: Vec<String>, directory: PathBuf) -> Job {
         Job {
@@ -107,6 +111,7 @@ impl Job {
             directory,
             seed: 0,
             follows_disks: false,
+            liberties: Liberty::of_xfs(),
             is_disposable: false,
             spin_timeout: Duration::from_secs(10),
         }

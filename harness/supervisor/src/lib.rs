@@ -10,18 +10,19 @@
 //!
 //! # The modules, in reading order
 //!
-//! `job` and `order` are the interface. All others but the last are in `linux/`.
+//! `job`, `order` and `liberty` are the interface. All others but the last are in `linux/`.
 //!
 //! | Module | Job |
 //! |---|---|
 //! | `namespaces`, `loopback`, `first_process` | Set up a machine that owes nothing to the real one. |
+//! | `cures` | Says what to do if the real machine forbids that. |
 //! | `machine`, `threads` | The state of a run. Most other modules add methods to `Machine`. |
 //! | `scheduler` | Chooses the next thread, gives it a turn, and moves the clock. |
 //! | `filter` | Lists the system calls that need no stop. |
 //! | `calls/` | Answers all others, and executes the orders. |
 //! | `waiting`, `timers`, `clocks` | What threads wait for, and virtual time. |
-//! | `network` | Holds back messages during cuts and delays. |
-//! | `disk`, `unsynced`, `removed` | Undo what was not durable when the power fails. |
+//! | `network/` | Holds back messages and connection attempts during cuts and delays. |
+//! | `disk/` | States the model of the disk, and undoes what was not durable when the power fails. |
 //! | `places`, `file_uses`, `virtual_files` | Which files are on a node's disk, and which show other contents. |
 //! | `lifecycle`, `tracee`, `descriptors`, `procfs` | Processes under ptrace. |
 //! | `aiming` | Stops a node amid its work, so that a fault can fall there. |
@@ -43,13 +44,15 @@
 //!   `a_loss_of_power_leaves_exactly_the_documented_states`.
 
 mod job;
+mod liberty;
 #[cfg(all(target_os = "linux", target_arch = "x86_64", target_env = "gnu"))]
 mod linux;
 mod order;
 mod process_handle;
 
 pub use job::{DIRECTORY, Error, Job, Report};
-pub use order::{CRASH_SIGNALS, CallKind, Crash, Order, STOP};
+pub use liberty::{Liberties, Liberty};
+pub use order::{CRASH_SIGNALS, CallKind, Crash, DiskError, Order, STOP};
 pub use process_handle::ProcessHandle;
 
 /// If [`Job::run`] has started this process, becomes the supervisor and never returns. Call it first in `main`, because

@@ -45,6 +45,12 @@ pub enum Order {
     /// Kills the processes of a node, loses some of what they have not synced, and reboots its machine. The answer says
     /// what was lost.
     PowerLoss { node: usize },
+    /// Kills the processes of a node, syncs its disk, and reboots its machine. The answer says what failed syncs have lost.
+    Reboot { node: usize },
+    /// Damages a file in the data of a node whose machine has just been rebooted. The answer says how.
+    Corrupt { node: usize },
+    /// Lets calls on the disk of a node fail with an error, or succeed again.
+    BreakDisk { node: usize, error: Option<DiskError> },
     /// Makes everything on the disk of a node durable.
     Sync { node: usize },
     /// Waits until a node is about to make the last of `count` system calls of these `kinds`. If that happens in time,
@@ -56,6 +62,16 @@ pub enum Order {
     Reseed(u64),
     /// Passes a text to the caller of the run.
     Tell(String),
+}
+
+/// A way in which a disk fails.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum DiskError {
+    /// Half of the syncs and reads fail with `EIO`.
+    Io,
+    /// Whatever needs more room fails with `ENOSPC`.
+    Full,
 }
 
 /// The death of a process by a signal that stands for a bug, such as `SIGSEGV` or `SIGABRT`.

@@ -7,7 +7,7 @@ use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 
-use supervisor::{Error, Job, Report};
+use supervisor::{Error, Job, Liberties, Liberty, Report};
 use tempfile::TempDir;
 
 const PROGRAMS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/programs");
@@ -62,6 +62,17 @@ impl Program {
         assert_eq!(report.exit_code, 0, "{case}, seed {seed}: {}", report.output);
         report
     }
+
+    /// Asserts that the lines of a case's output are these `states`, and no others.
+    fn assert_states(&self, case: &str, liberties: Liberties, states: &str) -> Report {
+        let report = supervised(&[&self.path, case], |job| job.liberties = liberties).expect(case);
+        assert_eq!(
+            BTreeSet::from_iter(report.output.lines()),
+            states.split(' ').collect(),
+            "{case}"
+        );
+        report
+    }
 }
 
 #[test]
@@ -105,14 +116,18 @@ fn most_reads_and_writes_that_cannot_block_need_no_stop() {
 #[test]
 fn what_cannot_be_controlled_ends_the_run_with_its_name() {
     let Some(program) = Program::compile("seeds") else { return };
+    let pipe = program.folder.path().join("pipe").display().to_string();
+    assert!(Command::new("mkfifo").arg(&pipe).status().unwrap().success());
     for (case, words) in [
         ("spins", "the thread `spinner`"),
         ("blocks", "blocks in `openat`"),
         ("deadlocks", "wait for ever"),
         ("is_refused", "`semget`"),
     ] {
-        let end =
-            supervised(&[&program.path, case], |job| job.spin_timeout = Duration::from_millis(400));
+        let end = supervised(&[&program.path, case], |job| {
+            job.spin_timeout = Duration::from_millis(400);
+            job.environment.insert("OLD_PIPE".into(), pipe.clone());
+        });
         assert!(matches!(&end, Err(Error::Unsupported(why)) if why.contains(words)), "{end:?}");
     }
 }
@@ -121,8 +136,17 @@ fn what_cannot_be_controlled_ends_the_run_with_its_name() {
 fn each_fault_has_its_effect() {
     let Some(program) = Program::compile("faults") else { return };
     for case in program.natively(None).lines() {
-        let report = program.run(case, 0);
-        assert_eq!(report.digests, program.run(case, 0).digests, "{case}");
+        let run = || match case.starts_with("without_silence") {
+            true => supervised(&[&program.path, case], |job| job.liberties.clear()).expect(case),
+            false => program.run(case, 0),
+        };
+        let report = run();
+        assert_eq!(
+            (report.exit_code, report.digests),
+            (0, run().digests),
+            "{case}: {}",
+            report.output
+        );
         if case.contains("slow") {
             let unfollowed = supervised(&[&program.path, case], |job| job.follows_disks = false);
             assert_eq!(unfollowed.unwrap().exit_code, 0, "{case}");
@@ -132,39 +156,84 @@ fn each_fault_has_its_effect() {
     }
 }
 
+/// The cases of `power.c`, each with the states that it can leave on XFS.
+const STATES: [(&str, &str); 28] = [
+    ("overwrite", "a=o; a=?; a=n;"),
+    ("synced", "a=nn;"),
+    ("sync_of_all", "a=nn;"),
+    ("sync_of_folder", "a=o; a=?; a=n;"),
+    ("o_sync", "a=nn;"),
+    ("append", "a=o; a=ox; a=oxy; a=o00; a=ox0; a=o0y;"),
+    ("mapped", "a=o; a=?; a=n;"),
+    ("msynced", "a=m; a=?; a=n;"),
+    ("large_mapping", "a=n;"),
+    ("rewrite", "a=o; a=; a=0; a=n;"),
+    ("shrink_and_grow", "a=o; a=; a=00;"),
+    ("removal", "a=o; "),
+    ("folders", "a=o; a=o;b=; b/c=o;b=;"),
+    ("careless_replace", "a=o; a=o;b=; a=o;b=0; a=o;b=n; a=; a=0; a=n;"),
+    ("replace", "a=o;b=n; a=n;"),
+    ("durable_replace", "a=n;"),
+    ("renamed_and_synced", "a=n;"),
+    ("replace_and_overwrite_other", "a=o;b=n; a=n;"),
+    ("replace_and_append_to_other", "a=n;"),
+    ("new_file_is_synced", "a=o;b/c=n;b=;"),
+    ("truncated_and_synced", "a=n;"),
+    ("append_during_sync", "a=n; a=n0; a=ny;"),
+    ("overwrite_during_sync", "a=n; a=?; a=y;"),
+    ("dsync_of_a_part", "a=no; a=n?; a=nn;"),
+    ("dsync_is_cut_short", "a=o; a=?; a=n;"),
+    ("msync_of_a_part", "a=no; a=n?; a=nn;"),
+    ("copied", "a=o;b=n; a=o0;b=n; a=on;b=n;"),
+    ("sent", "a=o;b=n; a=?;b=n; a=n;b=n;"),
+];
+
 #[test]
 fn a_loss_of_power_leaves_exactly_the_documented_states() {
     let Some(program) = Program::compile("power") else { return };
-    for (case, states) in [
-        ("overwrite", "a=o; a=?; a=n;"),
-        ("synced", "a=nn;"),
-        ("sync_of_all", "a=nn;"),
-        ("sync_of_folder", "a=o; a=?; a=n;"),
-        ("o_sync", "a=nn;"),
-        ("append", "a=o; a=ox; a=oxy;"),
-        ("mapped", "a=o; a=?; a=n;"),
-        ("msynced", "a=m; a=?; a=n;"),
-        ("large_mapping", "a=n;"),
-        ("rewrite", "a=o; a=; a=n;"),
-        ("shrink_and_grow", "a=o; a=; a=00;"),
-        ("removal", "a=o; "),
-        ("folders", "a=o; a=o;b=; b/c=o;b=;"),
-        ("careless_replace", "a=o; a=o;b=; a=o;b=n; a=; a=n;"),
-        ("replace", "a=o;b=n; a=n;"),
-        ("durable_replace", "a=n;"),
-        ("copied", "a=o;b=n; a=on;b=n;"),
-        ("sent", "a=o;b=n; a=?;b=n; a=n;b=n;"),
-    ] {
-        let report = program.run(case, 0);
-        assert_eq!(
-            BTreeSet::from_iter(report.output.lines()),
-            states.split(' ').collect(),
-            "{case}"
-        );
+    for (case, states) in STATES {
+        let report = program.assert_states(case, Liberty::of_xfs(), states);
         let is_told =
             report.remarks.iter().any(|remark| remark.contains("keeps changes of data/a"));
         assert_eq!(is_told, case == "large_mapping", "{case}");
     }
+}
+
+#[test]
+fn each_liberty_of_a_disk_adds_its_states() {
+    use Liberty::*;
+    let Some(program) = Program::compile("power") else { return };
+    for (case, liberties, states) in [
+        ("overwrite", &[TornPages][..], "a=o; a=n;"),
+        ("append", &[], "a=o; a=oxy;"),
+        ("append", &[TornPages], "a=o; a=ox; a=oxy;"),
+        ("append", &[ZeroTail], "a=o; a=o00; a=oxy;"),
+        ("careless_replace", &[], "a=n;"),
+        ("careless_replace", &[LostNames], "a=o;b=n; a=n;"),
+        ("careless_replace", &[EarlyRenames], "a=; a=n;"),
+        ("dsync_of_a_part", &[], "a=nn;"),
+        ("msync_of_a_part", &[], "a=nn;"),
+        ("replace_and_append_to_other", &[LostNames, ReorderedNames], "a=o;b=n; a=n;"),
+        ("new_file_is_synced", &[LostNames, ReorderedNames], "a=o;b/c=n;b=;"),
+        ("durable_replace", &[LostNames, ReorderedNames], "a=n;"),
+    ] {
+        program.assert_states(case, liberties.iter().copied().collect(), states);
+    }
+}
+
+#[test]
+fn only_an_unsorted_directory_has_another_order_with_another_seed() {
+    let Some(program) = Program::compile("machine") else { return };
+    let [first, again, other] = [0, 0, 1].map(|seed| program.run("lists", seed).output);
+    assert!(first == again && first != other, "{first} {other}");
+    let sorted = supervised(&[&program.path, "lists"], |job| job.liberties.clear());
+    assert_eq!(sorted.unwrap().output, "...012345678");
+}
+
+#[test]
+fn programs_are_never_root_and_can_use_low_ports() {
+    let Some(program) = Program::compile("machine") else { return };
+    program.run("is_not_root", 0);
 }
 
 #[test]
@@ -174,10 +243,13 @@ fn a_loss_of_power_is_a_reboot() {
         assert!((0..10).any(|seed| program.run(case, seed).output == "undone\n"), "{case}");
     }
     let output = program.run("reboots", 0).output;
-    let lives = Vec::from_iter(output.lines().flat_map(|line| line.split_once(' ')));
-    assert!(lives[0].0 == lives[1].0 && lives[1].0 != lives[2].0, "{output}");
-    // The seconds of the monotonic clock, and whether a file in memory is still there.
-    assert!(lives.iter().map(|life| life.1).eq(["100000 0", "100005 1", "100000 0"]), "{output}");
+    // Each life shows its boot's id, the seconds of its monotonic clock, and whether a file in memory is still there.
+    let column = |index| Vec::from_iter(output.lines().flat_map(|line| line.split(' ').nth(index)));
+    let (ids, seconds) =
+        (column(0), Vec::from_iter(column(1).into_iter().flat_map(str::parse::<u64>)));
+    assert!(ids[0] == ids[1] && ids[1] != ids[2] && column(2)[..3] == ["0", "1", "0"], "{output}");
+    assert!(seconds[0] >= 60 && seconds[1] == seconds[0] + 5 && seconds[2] < 60, "{output}");
+    assert!(seconds[3] >= 60 && seconds[3].abs_diff(seconds[1]) > 10, "another node: {output}");
 }
 
 #[test]

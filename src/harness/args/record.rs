@@ -77,7 +77,7 @@ pub(crate) struct RecordArgs {
     #[arg(long, value_name = "N", default_value_t = 0)]
     pub(crate) seed: u64,
     /// Run nodes and clients one thread at a time, in virtual time, so that the seed repeats the whole run. Allows the
-    /// faults disconnect, stall, clock and power-loss. Needs Linux on x86-64
+    /// faults disconnect, stall, clock, power-loss, corrupt and disk-error. Needs Linux on x86-64
     #[arg(long, conflicts_with_all = ["endpoints", "demonstrations", "cost", "CredentialArgs"])]
     pub(crate) deterministic: bool,
     /// Number of operations per second, of all clients together
@@ -179,9 +179,8 @@ pub(crate) struct ClusterSearchArgs {
     #[arg(long, requires = "search")]
     pub(crate) keep_going: bool,
     /// Draw no faults of these kinds, separated by commas. With `:all`, as in power-loss:all, a kind still hits a
-    /// minority of the nodes
+    /// minority of the nodes. Also takes the liberties of machines that findings name, such as zero-tail
     #[arg(long, value_name = "FAULTS", value_delimiter = ',', requires = "search")]
-    #[arg(conflicts_with_all = ["schedule", "network", "demo", "bug"])]
     pub(crate) without: Vec<String>,
     #[command(flatten)]
     pub(crate) threads: ThreadsArg,

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
+use recorder::seeded::Liberty;
 use serde::{Deserialize, Serialize};
 
 use super::record::{NOT_EXPLORED, UNREAD};
@@ -92,6 +93,8 @@ pub(crate) struct Origin {
     pub(crate) shrinking_cut_short: Option<&'static str>,
     /// `None` if shrinking has not got far enough to tell.
     pub(crate) needs: Option<Vec<Need>>,
+    /// Those of the machines without which it has not shown; `None` likewise.
+    pub(crate) liberties: Option<Vec<Liberty>>,
 }
 
 /// A distinct failure that a search has found, with the smallest run that shows it.
@@ -156,6 +159,9 @@ pub(crate) struct SearchReport {
     pub(crate) refusals: Option<recorder::Refusals>,
     #[serde(skip)]
     pub(crate) unread: Option<Unread>,
+    /// Number of runs in which no node has answered all final reads.
+    #[serde(skip)]
+    pub(crate) unserved: u64,
 }
 
 /// The runs in which a node has not answered all final reads.
@@ -216,6 +222,7 @@ impl Finding {
             (runs_with_it > 1).then(|| format!(", and in {} more", thousands(runs_with_it - 1)));
         fact("what", &(one_line(&self.summary) + &when))
             + &fact("needs", &self.needs())
+            + &self.liberties()
             + &fact("with it", &self.also.join(", "))
             + &fact("found", &format!("in run {run}{}", more.unwrap_or_default()))
             + &fact("shrunk", &shrunk)
@@ -230,14 +237,33 @@ impl Finding {
         }
     }
 
-    /// Says how to search a server that does not promise to survive one of the faults.
+    /// Lets the reader judge whether their machines can show the finding.
+    fn liberties(&self) -> String {
+        let line = |one: &Liberty| format!("{}: {} ({})", one.name(), one.effect(), one.taken_by());
+        match self.origin.liberties.as_deref() {
+            Some([]) => {
+                fact("liberty", "none; it does not depend on the file system or the network")
+            }
+            all => all.into_iter().flatten().map(|one| fact("liberty", &line(one))).collect(),
+        }
+    }
+
+    /// Says how to search a server that does not promise to survive one of the faults or liberties.
     fn how_to_leave_out(&self) -> String {
         let advice = self.origin.needs.iter().flatten().filter_map(|need| {
             let title =
                 format!("If your server does not promise to survive {}, search with", need.text());
             Some(next_steps::commands(&title, &[format!("--without {}", need.without.as_ref()?)]))
         });
-        advice.collect()
+        let names = Vec::from_iter(self.origin.liberties.iter().flatten().map(|one| one.name()));
+        let kinder = (!names.is_empty()).then(|| {
+            let options = Vec::from_iter(names.iter().map(|name| format!("--without {name}")));
+            next_steps::commands(
+                "If your machines never take such a liberty, search with",
+                &options,
+            )
+        });
+        advice.chain(kinder).collect()
     }
 
     fn details(&self) -> String {
@@ -302,6 +328,8 @@ impl SearchReport {
             Some(format!("few operations succeeded{}", error.unwrap_or_default()))
         } else if self.undecided > 0 {
             Some(format!("{} had no verdict", counted(self.undecided, "run")))
+        } else if 2 * self.unserved > self.runs && self.skipped.is_empty() {
+            Some("in most runs, no node has served in the end, so a loss could not show".to_owned())
         } else {
             (self.needs_faults && !self.has_effect).then(|| "no fault took effect".to_owned())
         }

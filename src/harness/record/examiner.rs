@@ -31,6 +31,8 @@ pub(super) struct Diagnosis {
     pub(super) symptoms: Vec<Symptom>,
     /// The nodes that have not answered all final reads, each with its error.
     pub(super) unread: Vec<String>,
+    /// Whether it has had a fault after which a server may stop.
+    pub(super) has_broken_disk: bool,
     /// Why the run has no verdict, unless it has a symptom.
     pub(super) why_inconclusive: Option<String>,
 }
@@ -100,9 +102,9 @@ impl Examiner<'_> {
             judged.unwrap_or_else(|failure| (Vec::new(), Some(failure.message)));
         let mode = if recipe.is_of_search() { RunMode::Search } else { RunMode::Deterministic };
         let (nodes, wanted) = (Nodes::read(directory, mode, log_sizes), &self.args.findings);
-        if let Some(why) =
-            nodes.why_none_was_read().filter(|_| mode == RunMode::Search && !nodes.has_abort())
-        {
+        let has_broken_disk = nodes.has_broken_disk();
+        let has_to_serve = mode == RunMode::Search && !nodes.has_abort() && !has_broken_disk;
+        if let Some(why) = nodes.why_none_was_read().filter(|_| has_to_serve) {
             why_inconclusive = Some(format!("no node has served all keys in the end ({why})"));
         }
         for symptom in nodes.symptoms(&wanted.alarm) {
@@ -111,7 +113,13 @@ impl Examiner<'_> {
                 false => why_inconclusive = Some(format!("{}: {}", symptom.name, symptom.summary)),
             }
         }
-        Diagnosis { unread: nodes.unread(), faults: nodes.faults, symptoms, why_inconclusive }
+        Diagnosis {
+            unread: nodes.unread(),
+            faults: nodes.faults,
+            symptoms,
+            has_broken_disk,
+            why_inconclusive,
+        }
     }
 
     fn check_history(&self, directory: &Path) -> Result<(Vec<Symptom>, Option<String>), Failure> {

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use recorder::{ABORT, DIED_OF, FinalReads, Plan};
+use recorder::{ABORT, DIED_OF, Fault, FinalReads, Plan};
 use serde::Deserialize;
 
 use super::node_logs::{ExitMessage, NodeLogs};
@@ -80,8 +80,9 @@ impl<'a> Nodes<'a> {
     pub(super) fn symptoms(&self, alarms: &[String]) -> Vec<Symptom> {
         let aborts = self.faults.iter().filter(|fault| fault.fault == ABORT);
         let aborts = Vec::from_iter(aborts.map(|fault| self.abort(fault)));
-        // A node that has ended explains a lack of service.
-        let service = if aborts.is_empty() { self.lack_of_service() } else { Vec::new() };
+        // A node that has ended explains a lack of service, and so does a broken disk.
+        let has_to_serve = aborts.is_empty() && !self.has_broken_disk();
+        let service = if has_to_serve { self.lack_of_service() } else { Vec::new() };
         let mut all: Vec<Symptom> = Vec::new();
         for symptom in [aborts, self.alarms(alarms), service].concat() {
             if all.iter().all(|known| known.name != symptom.name) {
@@ -93,6 +94,11 @@ impl<'a> Nodes<'a> {
 
     pub(super) fn has_abort(&self) -> bool {
         self.faults.iter().any(|fault| fault.fault == ABORT)
+    }
+
+    /// Whether there was a fault after which a server may stop, and should raise an alarm.
+    pub(super) fn has_broken_disk(&self) -> bool {
+        self.faults.iter().any(|one| Fault::parse(&one.fault).is_some_and(Fault::breaks_disk))
     }
 
     /// Returns the nodes that have not answered all final reads, each with its error.
@@ -146,11 +152,12 @@ impl<'a> Nodes<'a> {
     /// Returns the first line of each alarm.
     fn alarms(&self, texts: &[String]) -> Vec<Symptom> {
         let mut all: Vec<Symptom> = Vec::new();
-        let nodes = 0..self.description.nodes;
+        let (nodes, are_expected) = (0..self.description.nodes, self.has_broken_disk());
         for (node, (at, line)) in
             nodes.flat_map(|node| self.logs.lines(node).map(move |line| (node, line)))
         {
             let known = conformance::alarm_in(&line.text)
+                .filter(|_| !are_expected)
                 .map(|(problem, words)| (format!("{ALARM}-{problem}"), format!("reports {words}")));
             let own = texts.iter().filter(|text| line.text.contains(*text)).map(|text| {
                 let shown =

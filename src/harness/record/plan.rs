@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use consistency::workloads;
-use recorder::seeded::{Parameter, Recipe, SearchSpace};
+use recorder::seeded::{Liberty, Parameter, Recipe, SearchSpace};
 use recorder::{
     Demonstration, Fault, FaultPattern, Object, Plan, ReadMode, Schedule, Sessions, System,
     TRANSACTIONS, Target, TransactionKeys, Watcher,
@@ -97,12 +97,17 @@ pub(super) fn space<'a>(
         space.faults = fault_kinds(system, args)?;
     }
     for name in &args.search.without {
-        match name.strip_suffix(ON_ALL_NODES) {
-            Some(name) => space.only_on_minority.extend(kinds_named(name)?),
-            None => {
-                let left_out = kinds_named(name)?;
-                space.faults.retain(|kind| !left_out.contains(kind));
-            }
+        if let Some(liberty) = Liberty::ALL.into_iter().find(|liberty| liberty.name() == name) {
+            space.excluded.push(liberty);
+        } else if space.fixed.contains(&Parameter::Schedule) {
+            return Err(usage(format!(
+                "--without {name} cannot be used with --schedule, --network, --demo or --bug, which fix the faults"
+            )));
+        } else if let Some(name) = name.strip_suffix(ON_ALL_NODES) {
+            space.only_on_minority.extend(kinds_named(name, &[])?);
+        } else {
+            let left_out = kinds_named(name, &Liberty::ALL.map(Liberty::name))?;
+            space.faults.retain(|kind| !left_out.contains(kind));
         }
     }
     Ok(space)
@@ -356,18 +361,19 @@ fn fault_kinds(system: &dyn System, args: &RecordArgs) -> Result<Vec<Fault>, Fai
     }
     let mut kinds = Vec::new();
     for name in args.faults.iter().filter(|name| *name != "none") {
-        kinds.extend(kinds_named(name)?);
+        kinds.extend(kinds_named(name, &[])?);
     }
     Ok(kinds)
 }
 
-fn kinds_named(name: &str) -> Result<Vec<Fault>, Failure> {
+/// `other_names` has the further values of the option, for the error.
+fn kinds_named(name: &str, other_names: &[&str]) -> Result<Vec<Fault>, Failure> {
     if name == ONE_WAY {
         return Ok(vec![Fault::Mute, Fault::Deaf]);
     }
     let found = Fault::all().find(|kind| kind.name() == name);
     let names: Vec<&str> = Fault::all().map(Fault::name).chain([ONE_WAY]).collect();
-    Ok(vec![found.ok_or_else(|| unknown("fault", name, &names))?])
+    Ok(vec![found.ok_or_else(|| unknown("fault", name, &[&names, other_names].concat()))?])
 }
 
 /// Fails if the plan has a fault or a target that the system does not support.

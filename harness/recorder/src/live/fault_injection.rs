@@ -115,6 +115,10 @@ pub(crate) struct FaultInjector<'a> {
     /// For each node that has ended by itself and is still down, how it has ended.
     pub(super) aborted: Vec<Option<String>>,
     pub(super) clock_stops: ClockStops,
+    /// The nodes whose files have been damaged.
+    pub(super) corrupted: Vec<usize>,
+    /// Whether a fault has begun after which any server may stop.
+    pub(super) has_broken_disk: bool,
 
     /// Output of the user's commands, from the first one on.
     log: Option<Log>,
@@ -158,6 +162,8 @@ impl<'a> FaultInjector<'a> {
             reseeds: 0,
             aborted: vec![None; plan.nodes],
             clock_stops: ClockStops::new(plan.nodes),
+            corrupted: Vec::new(),
+            has_broken_disk: false,
 
             log: None,
             active,
@@ -243,6 +249,7 @@ impl<'a> FaultInjector<'a> {
         let mut own = self.own_stream(&step);
         let (leader, random) = (self.leader(&step), own.as_mut().unwrap_or(random));
         let nodes = resolve(self.narrowed(&step, random), self.plan.nodes, leader, random);
+        let nodes = if step.fault == Fault::Corrupt { self.within_minority(nodes) } else { nodes };
         let damage = match step.fault {
             Fault::Network(links) => links.damage(self.plan.nodes, nodes[0], leader),
             _ => Vec::new(),
@@ -255,6 +262,7 @@ impl<'a> FaultInjector<'a> {
         let doing = self.await_moment(&step, nodes[0], random);
         // A kill would hide that its node has just ended by itself.
         self.notice_aborts();
+        self.has_broken_disk |= step.fault.breaks_disk();
         let since = self.clock.now();
         self.output.progress.set_status(format!("{} {}", step.fault.name(), named(&nodes)));
         self.output.progress.report(step.begun(since, &nodes, leader));
@@ -398,16 +406,19 @@ impl<'a> FaultInjector<'a> {
             return self.apply_damage(&damage, links.loses_leader(), is_begin);
         }
         if step.fault == Fault::PowerLoss && is_begin {
-            nodes.iter().for_each(|node| self.lose_power(index, *node));
+            for &node in &nodes {
+                let losses = self.output.environment.order(&Order::PowerLoss { node });
+                self.note_losses(index, node, &losses);
+            }
         }
         for &node in &nodes {
-            self.apply_to(&step, node, &nodes, is_begin);
+            self.apply_to(index, node, &nodes, is_begin);
         }
     }
 
-    fn lose_power(&mut self, index: usize, node: usize) {
-        let answer = self.output.environment.order(&Order::PowerLoss { node });
-        let losses = match &Vec::from_iter(answer.lines())[..] {
+    /// Adds the supervisor's `lines` about the losses on a disk to the note of a fault.
+    pub(super) fn note_losses(&mut self, index: usize, node: usize, lines: &str) {
+        let losses = match &Vec::from_iter(lines.lines())[..] {
             [] => "nothing".to_owned(),
             all if all.len() > MOST_LOSSES => all[..MOST_LOSSES].join(", ") + ", and more",
             all => all.join(", "),
@@ -439,7 +450,7 @@ impl<'a> FaultInjector<'a> {
     }
 
     /// Kills a node, or starts it again if no other fault keeps it down.
-    fn keep_down(&mut self, node: usize, is_begin: bool) {
+    pub(super) fn keep_down(&mut self, node: usize, is_begin: bool) {
         if is_begin {
             self.down[node] += 1;
             return self.cluster.nodes[node].kill();
@@ -452,12 +463,17 @@ impl<'a> FaultInjector<'a> {
         }
     }
 
-    /// Begins or ends a fault at `node`, which is one of its `nodes`.
-    fn apply_to(&mut self, step: &PlannedFault, node: usize, nodes: &[usize], is_begin: bool) {
-        let PlannedFault { fault: kind, by_ms, .. } = *step;
+    /// Begins or ends the fault `index` at `node`, which is one of its `nodes`.
+    fn apply_to(&mut self, index: usize, node: usize, nodes: &[usize], is_begin: bool) {
+        let PlannedFault { fault: kind, by_ms, .. } = self.steps[index];
         let process = &mut self.cluster.nodes[node];
         match kind {
-            Fault::Kill | Fault::KillAfterAck | Fault::PowerLoss => self.keep_down(node, is_begin),
+            Fault::Corrupt if is_begin => self.corrupt(index, node),
+            Fault::Kill | Fault::KillAfterAck | Fault::PowerLoss | Fault::Corrupt => {
+                self.keep_down(node, is_begin)
+            }
+            Fault::DiskError if is_begin => self.break_disk(index, node),
+            Fault::DiskError => self.repair_disk(index, node),
             Fault::Disconnect => drop(self.output.environment.order(&Order::Disconnect { node })),
             Fault::Wipe if is_begin => {
                 process.kill();

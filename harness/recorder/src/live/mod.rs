@@ -9,7 +9,7 @@
 
 mod aiming;
 pub(crate) mod background;
-
+mod broken_disks;
 mod clients;
 mod clock_stops;
 mod failover;

@@ -1,5 +1,5 @@
 //! Notices the processes of nodes that end without a fault of the schedule: by a crash, by an error, or on purpose
-//! because a clock is wrong.
+//! because a clock is wrong or a disk is broken.
 
 use std::time::Duration;
 
@@ -11,13 +11,14 @@ use super::process::{Node, died_of};
 use crate::{ABORT, Fault, Plan, STOP};
 
 impl FaultInjector<'_> {
-    /// Records each crash of a process, and each node that has ended by itself, as the fault [`ABORT`]. Restarts the nodes
-    /// that have stopped at a wrong clock.
+    /// Records each crash of a process, and each node that has ended by itself, as the fault [`ABORT`], or as [`STOP`]
+    /// after a fault of a disk. Restarts the nodes that have stopped at a wrong clock.
     pub(super) fn notice_aborts(&mut self) {
+        let kind = if self.has_broken_disk { STOP } else { ABORT };
         let mut crashes = self.output.environment.crashes();
         crashes.dedup_by_key(|crash| crash.node);
         for Crash { node, program, signal } in &crashes {
-            self.record_end(ABORT, *node, &format!("`{program}` {}", died_of(*signal)));
+            self.record_end(kind, *node, &format!("`{program}` {}", died_of(*signal)));
         }
         for node in 0..self.cluster.nodes.len() {
             let has_crashed = crashes.iter().any(|crash| crash.node == node);
@@ -38,7 +39,7 @@ impl FaultInjector<'_> {
                     let how =
                         if end.is_crash() { end.to_string() } else { format!("{end} by itself") };
                     if !has_crashed {
-                        self.record_end(ABORT, node, &how);
+                        self.record_end(kind, node, &how);
                     }
                     self.aborted[node] = Some(with_log(&how, node));
                 }

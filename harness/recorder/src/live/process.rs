@@ -88,8 +88,6 @@ impl fmt::Display for End {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match (self.crash_signal(), self.0.code()) {
             (Some(signal), _) => f.write_str(&died_of(signal)),
-            // A shell exits with this code if it did not find the command.
-            (_, Some(127)) => f.write_str("could not be started: no such program"),
             (_, Some(code)) => write!(f, "ended with exit code {code}"),
             (_, None) => write!(f, "ended: {}", self.0),
         }

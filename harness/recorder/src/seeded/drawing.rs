@@ -1,8 +1,10 @@
 //! Draws the runs of a search. Each has only a few features, because features tend to suppress each other's bugs.
 
 use fastrand::Rng;
+use supervisor::Liberty;
 
 use super::drawing_faults::{Episodes, can_hit, in_turns_of_families};
+use super::liberties;
 use super::recipe::Recipe;
 
 use crate::streams;
@@ -52,6 +54,8 @@ pub struct SearchSpace<'a> {
     pub faults: Vec<Fault>,
     /// The kinds of faults that never hit a majority of the nodes at once.
     pub only_on_minority: Vec<Fault>,
+    /// The liberties that no run has.
+    pub excluded: Vec<Liberty>,
     /// The target of all faults, if the user has chosen one.
     pub target: Option<Target>,
 }
@@ -64,7 +68,7 @@ impl<'a> SearchSpace<'a> {
             if base.node_command.is_some() { Guarantees::UNKNOWN } else { system.guarantees() };
         let is_promised = |fault: &Fault| match fault {
             Fault::Command => base.fault_commands[0].is_some(),
-            Fault::Wipe => false,
+            Fault::Wipe | Fault::Corrupt | Fault::DiskError => false,
             _ => system.supports(*fault) && !guarantees.excepted.contains(fault),
         };
         let faults = Fault::all().filter(is_promised).collect();
@@ -75,6 +79,7 @@ impl<'a> SearchSpace<'a> {
             fixed: Vec::new(),
             faults,
             only_on_minority: Vec::new(),
+            excluded: Vec::new(),
             target: None,
         }
     }
@@ -93,6 +98,8 @@ impl<'a> SearchSpace<'a> {
     #[must_use]
     pub fn draw(&self, number: u64) -> Recipe {
         let mut recipe = self.base.with_other_seed(number);
+        recipe.liberties = liberties::draw(number, recipe.seed);
+        recipe.liberties.retain(|liberty| !self.excluded.contains(liberty));
         let random = &mut stream(recipe.seed, streams::RECIPE);
         let dealt = self.first_runs().into_iter().nth(number as usize);
         let is_backlog = number % BACKLOG_PERIOD == BACKLOG_PERIOD / 2 && self.allows_backlog();

@@ -211,7 +211,7 @@ impl<'a> Episodes<'a> {
         let (longest, random) = (self.longest_ms(), &mut self.random);
         let targets: &[Target] = match fault {
             _ if self.nodes == 1 || fault == Fault::Command => &[All],
-            Fault::Network(_) | Fault::Wipe => &[Leader, Follower],
+            Fault::Network(_) | Fault::Wipe | Fault::Corrupt => &[Leader, Follower],
             _ if fault.is_kill() => &[Leader, Leader, Follower, Random, Minority, All],
             _ => &[Leader, Leader, Follower, Minority],
         };

@@ -3,6 +3,7 @@
 mod drawing;
 mod drawing_faults;
 mod inside;
+mod liberties;
 mod outside;
 mod recipe;
 mod replay;
@@ -12,3 +13,4 @@ pub use self::inside::{LogSizes, serve_if_asked};
 pub use self::outside::{REPLAY, SeededRun};
 pub use self::recipe::Recipe;
 pub use self::replay::{Difference, Replayed};
+pub use supervisor::Liberty;

@@ -179,7 +179,9 @@ impl Recipe {
             .extend(secrets.filter_map(|name| Some((name.clone(), std::env::var(name).ok()?))));
         job.seed = self.seed;
         job.is_disposable = self.variation.is_some();
-        job.follows_disks = self.schedule.has(Fault::PowerLoss);
+        job.follows_disks =
+            self.schedule.has(Fault::PowerLoss) || self.schedule.has(Fault::DiskError);
+        job.liberties.clone_from(&self.liberties);
         Ok(job)
     }
 

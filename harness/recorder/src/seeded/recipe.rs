@@ -5,7 +5,9 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
+use supervisor::Liberties;
 
+use super::liberties;
 use crate::credentials::command_line;
 use crate::run_recording::is_secret;
 
@@ -71,6 +73,9 @@ pub struct Recipe {
     pub(super) working_directory: PathBuf,
     pub(super) environment: BTreeMap<String, String>,
     pub(super) schedule: Schedule,
+    /// How harsh its disks and its network may be.
+    #[serde(default = "liberties::unnamed")]
+    pub liberties: Liberties,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) variation: Option<Variation>,
 }
@@ -108,6 +113,7 @@ impl Recipe {
             working_directory: PathBuf::new(),
             environment: BTreeMap::new(),
             schedule: plan.schedule.clone(),
+            liberties: liberties::of_file_system(plan.seed),
             variation: plan.variation.clone(),
         };
         recipe.move_here();

@@ -2,6 +2,8 @@
 
 use std::ops::Range;
 
+use supervisor::Liberty;
+
 use super::recipe::{Recipe, SEED_LIMIT};
 use crate::workload::stream;
 use crate::{Fault, PlannedFault, Sessions, Target};
@@ -58,6 +60,15 @@ impl Recipe {
             Fault::PowerLoss => Some(PlannedFault { fault: Fault::Kill, ..step }),
             _ => Some(step),
         })
+    }
+
+    /// Makes the machines kinder. Returns `None` if the run has none of these liberties.
+    #[must_use]
+    pub fn without_liberties(&self, unwanted: &[Liberty], attempt: u64) -> Option<Recipe> {
+        let mut kinder = self.clone();
+        kinder.liberties.retain(|liberty| !unwanted.contains(liberty));
+        let from_ms = self.schedule.faults().first().map_or(0, |step| step.at_ms);
+        (kinder.liberties != self.liberties).then(|| kinder.reseeded(from_ms, attempt))
     }
 
     /// Lets each fault that hits all nodes hit only one of them. The attempts try each node twice, unless it is the only

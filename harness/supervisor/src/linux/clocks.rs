@@ -2,6 +2,7 @@
 
 use std::fs::File;
 use std::io;
+use std::ops::Range;
 use std::os::unix::fs::FileExt;
 use std::sync::atomic::AtomicI64;
 use std::sync::atomic::Ordering::Relaxed;
@@ -9,7 +10,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use nix::libc;
 use nix::unistd::Pid;
 
-use super::x86_64::{SYSCALL, clock_image};
+use super::x86_64::{SYSCALL, VdsoFunction, clock_image};
 use super::{procfs, raw};
 
 /// A moment or a duration of virtual time, in nanoseconds.
@@ -25,8 +26,11 @@ pub(super) const FAR: Time = Time::MAX / 2;
 /// The wall clock at the beginning of each run: 2030-01-01.
 pub(super) const EPOCH: Time = 1_893_456_000 * SECOND;
 
-/// The monotonic clock after a boot. Programs subtract from it.
-const UPTIME: Time = 100_000 * SECOND;
+/// How long a machine has been up when a run begins: a minute to a hundred days.
+pub(super) const UPTIMES: Range<Time> = 60 * SECOND..8_640_000 * SECOND;
+
+/// The time that a server takes from its boot to the start of its services.
+pub(super) const BOOT_TIMES: Range<Time> = 5 * SECOND..60 * SECOND;
 
 /// Twice what x86_64.s adds for a read, so that a slow clock never runs backwards.
 const COST_OF_A_READ: Time = 100;
@@ -34,7 +38,7 @@ const COST_OF_A_READ: Time = 100;
 /// Number of reads without a stop after which a thread seems to wait for the clock.
 const MOST_READS: i64 = 2_000;
 
-/// The file that each program maps: the page with the time, the code that reads it, and a patched vDSO.
+/// The file that each program maps: the page with the time, and the code that reads it.
 pub(super) const IMAGE: &str = "/tmp/.supervisor/clock";
 
 /// One of the two clocks of a node. Only the wall clock can jump.
@@ -71,7 +75,7 @@ pub(super) struct Clocks {
     gained: Time,
     drift_ppm: i64,
     jump: Time,
-    /// How far the clocks had run when the machine last booted.
+    /// How far the clocks had run when the machine last booted. Negative for a boot before the run.
     booted: Time,
 }
 
@@ -92,13 +96,18 @@ impl Clocks {
     fn origin(&self, clock: Clock) -> Time {
         match clock {
             Clock::Wall => EPOCH + self.jump,
-            Clock::Monotonic => UPTIME - self.booted,
+            Clock::Monotonic => -self.booted,
         }
     }
 
-    /// Lets the monotonic clock begin again.
-    pub fn reboot(&mut self, now: Time) {
-        self.booted = now + self.gain(now);
+    /// Lets the monotonic clock begin again, so that it shows `uptime` now.
+    pub fn reboot(&mut self, now: Time, uptime: Time) {
+        self.booted = now + self.gain(now) - uptime;
+    }
+
+    /// Whether no fault makes the clocks jump or drift.
+    pub fn is_right(&self) -> bool {
+        self.jump == 0 && self.drift_ppm == 0
     }
 
     /// Returns the seconds of the wall clock that `/proc/stat` has for the last boot.
@@ -147,6 +156,7 @@ pub(super) struct ClockPage {
     pub image_size: u64,
     /// Where the kernel's vDSO has an instruction for system calls.
     pub syscall_offset: u64,
+    pub functions: Vec<VdsoFunction>,
 }
 
 impl ClockPage {
@@ -157,10 +167,15 @@ impl ClockPage {
         File::open("/proc/self/mem")?.read_exact_at(&mut vdso, place.start)?;
         let offset =
             vdso.windows(SYSCALL.len()).position(|code| code == SYSCALL).ok_or_else(lacking)?;
-        let image = clock_image(&vdso)?;
+        let (image, functions) = (clock_image(), VdsoFunction::all(&vdso)?);
         std::fs::write(IMAGE, &image)?;
         let words = raw::shared_words(&File::options().read(true).write(true).open(IMAGE)?)?;
-        Ok(ClockPage { words, image_size: image.len() as u64, syscall_offset: offset as u64 })
+        Ok(ClockPage {
+            words,
+            image_size: image.len() as u64,
+            syscall_offset: offset as u64,
+            functions,
+        })
     }
 
     pub fn show(&self, clocks: &Clocks, now: Time) {

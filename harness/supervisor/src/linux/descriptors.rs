@@ -48,6 +48,8 @@ pub(super) struct Descriptor {
     pub virtual_contents: OnceCell<Option<String>>,
     /// The node at the other end of a TCP connection, once it is known.
     pub peer: Cell<Option<usize>>,
+    /// An error that the kernel does not know of, for the next sync or the next question about a connection attempt.
+    pub error: Cell<Option<Errno>>,
     /// The events for which the supervisor's epoll has it.
     pub watched: Cell<Option<u16>>,
     identity: OnceCell<String>,
@@ -88,6 +90,7 @@ impl Descriptor {
             path,
             virtual_contents: OnceCell::new(),
             peer: Cell::new(None),
+            error: Cell::new(None),
             watched: Cell::new(None),
             identity: OnceCell::new(),
             flags: Cell::new((0, OFlag::empty())),

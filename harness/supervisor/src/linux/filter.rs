@@ -20,7 +20,7 @@ const HARMLESS: &[Sysno] = {
     &[
         // Memory
         brk, get_mempolicy, madvise, mbind, membarrier, memfd_create, mincore, mlock, mlock2, mlockall, mprotect, mremap,
-        munlock, munlockall, munmap, pkey_alloc, pkey_free, pkey_mprotect, set_mempolicy, shmat, shmctl, shmdt, shmget,
+        munlock, munlockall, munmap, pkey_alloc, pkey_free, pkey_mprotect, set_mempolicy, shmat, shmdt, shmget,
         // Files
         access, chdir, chmod, chown, faccessat, faccessat2, fadvise64, fchdir, fchmod, fchmodat, fchmodat2, fchown,
         fchownat, fgetxattr, flistxattr, fremovexattr, fsetxattr, futimesat, getcwd, getxattr, lchown, lgetxattr,
@@ -43,28 +43,36 @@ const HARMLESS: &[Sysno] = {
 /// The index of an argument, and its comparison with a value.
 type Condition = (u8, SeccompCmpOp, i32);
 
-/// Compares the flags of `open` by which it can create or truncate a file.
-const CHANGES_NOTHING: SeccompCmpOp = MaskedEq((libc::O_CREAT | libc::O_TRUNC) as u64);
+/// Compares the flags of `open` that show whether it can change a file, or block at a named pipe.
+const OPENING: SeccompCmpOp = MaskedEq((libc::O_CREAT | libc::O_TRUNC | libc::O_DIRECTORY) as u64);
+
+/// The requests of `ioctl` for the time of the hardware clock, and for the time at which a packet has arrived.
+const RTC_RD_TIME: i32 = 0x8024_7009_u32 as i32;
+const SIOCGSTAMP: i32 = 0x8906;
+const SIOCGSTAMPNS: i32 = 0x8907;
 
 /// Calls that are harmless if all their conditions hold.
 const HARMLESS_IF: &[(Sysno, &[Condition])] = &[
     (Sysno::epoll_pwait, &[(3, Eq, 0)]),
     (Sysno::epoll_wait, &[(3, Eq, 0)]),
     (Sysno::fcntl, &[(1, Ne, libc::F_SETFL), (1, Ne, libc::F_SETLKW), (1, Ne, libc::F_OFD_SETLKW)]),
-    (Sysno::getsockopt, &[(2, Ne, libc::TCP_INFO)]),
+    (Sysno::getsockopt, &[(2, Ne, libc::TCP_INFO), (2, Ne, libc::SO_ERROR)]),
     (
         Sysno::ioctl,
         &[
             (1, Ne, libc::FIONBIO as i32),
             (1, Ne, libc::FICLONE as i32),
             (1, Ne, libc::FICLONERANGE as i32),
+            (1, Ne, RTC_RD_TIME),
+            (1, Ne, SIOCGSTAMP),
+            (1, Ne, SIOCGSTAMPNS),
         ],
     ),
     (Sysno::mmap, &[(3, MaskedEq(libc::MAP_SHARED as u64), 0)]),
-    (Sysno::open, &[(1, CHANGES_NOTHING, 0)]),
+    (Sysno::open, &[(1, OPENING, libc::O_DIRECTORY)]),
     (Sysno::rt_sigaction, &[(0, Ne, libc::SIGSEGV)]),
     (Sysno::recvfrom, &[(3, MaskedEq(libc::MSG_DONTWAIT as u64), libc::MSG_DONTWAIT)]),
-    (Sysno::openat, &[(2, CHANGES_NOTHING, 0)]),
+    (Sysno::openat, &[(2, OPENING, libc::O_DIRECTORY)]),
     (
         Sysno::setsockopt,
         &[
@@ -72,6 +80,9 @@ const HARMLESS_IF: &[(Sysno, &[Condition])] = &[
             (2, Ne, libc::SO_TIMESTAMP),
             (2, Ne, libc::SO_TIMESTAMPNS),
             (2, Ne, libc::SO_TIMESTAMPING),
+            (2, Ne, libc::SO_TIMESTAMP_NEW),
+            (2, Ne, libc::SO_TIMESTAMPNS_NEW),
+            (2, Ne, libc::SO_TIMESTAMPING_NEW),
         ],
     ),
 ];
@@ -80,7 +91,7 @@ pub(super) fn install() -> Result<(), seccompiler::Error> {
     let mut rules = BTreeMap::from_iter(HARMLESS.iter().map(|call| (call.id().into(), Vec::new())));
     for (call, conditions) in HARMLESS_IF {
         let conditions = conditions.iter().cloned().map(|(index, comparison, value)| {
-            SeccompCondition::new(index, SeccompCmpArgLen::Dword, comparison, value as u64)
+            SeccompCondition::new(index, SeccompCmpArgLen::Dword, comparison, (value as u32).into())
         });
         rules.insert(
             call.id().into(),

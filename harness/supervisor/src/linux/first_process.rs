@@ -12,7 +12,7 @@ use nix::sys::signal::{SigSet, Signal, raise};
 use nix::sys::stat::{Mode, umask};
 use nix::unistd::{Pid, dup2_stderr, dup2_stdin, dup2_stdout, setsid};
 
-use super::namespaces::forbidden;
+use super::cures::forbidden;
 use super::tracee::{Stop, Tracee};
 use super::{filter, outside, raw};
 use crate::job::{Error, Job};

@@ -21,7 +21,6 @@ use super::threads::{Process, Shortcuts, Thread};
 use super::timers::Expiry;
 use super::tracee::{Stop, Tracee};
 use super::waiting::Futex;
-use super::x86_64::VDSO_OFFSET;
 use super::{clocks, procfs, raw};
 use crate::job::Error;
 use crate::order::{CRASH_SIGNALS, Crash};
@@ -125,9 +124,8 @@ impl Machine {
             program.file_name().unwrap_or_default().display().to_string();
         let [random] = tracee.words(auxiliary(tracee, libc::AT_RANDOM)?)?;
         tracee.write(random, &self.nodes[thread.node].entropy.u128(..).to_ne_bytes())?;
-        let vdso = auxiliary(tracee, libc::AT_SYSINFO_EHDR)?;
-        let from = tracee.words::<1>(vdso)?[0] + self.page.syscall_offset;
-        tracee.write_words(vdso, [IMAGE_ADDRESS + VDSO_OFFSET as u64])?;
+        let [vdso] = tracee.words(auxiliary(tracee, libc::AT_SYSINFO_EHDR)?)?;
+        let from = vdso + self.page.syscall_offset;
 
         let mask = raw::swap_signal_mask(tracee.tid, u64::MAX)?;
         let name = tracee.registers.stack() - 256;
@@ -146,6 +144,12 @@ impl Machine {
                 "this processor cannot hide `rdrand`; a program that uses it does not repeat"
                     .into(),
             );
+        }
+        for function in &self.page.functions {
+            let too_far =
+                || Error::Unavailable("they need the sysctl vm.legacy_va_layout at 0".into());
+            let (address, code) = function.edit(vdso).ok_or_else(too_far)?;
+            tracee.write_code(address, &code)?;
         }
         raw::swap_signal_mask(tracee.tid, mask)?;
         Ok(tracee.store()?)
@@ -199,7 +203,7 @@ impl Machine {
         }
         process.descriptors.values().for_each(|one| self.release(one, process.node));
         self.timers.retain(|timer| !matches!(timer.expiry, Expiry::Alarm(owner) if owner == pid));
-        self.drop_closed_counters(process.node, None);
+        self.drop_closed_files(process.node, None);
         process.vfork_parent.into_iter().for_each(|tid| self.wake(tid));
         self.wake_after_exit(pid);
         // Children can have asked for a signal at the end of their parent.

@@ -7,11 +7,19 @@ use std::net::Ipv6Addr;
 use nix::libc;
 use nix::sys::socket::{AddressFamily, SockFlag, SockType, socket};
 
+use super::descriptors::Descriptor;
+use super::raw;
+
+/// The size of the buffers of a connection, which [`SETTINGS`] has too.
+pub(super) const BUFFER: usize = 2_097_152;
+
 /// Largest number of connections that wait to be accepted. The kernel would try a further one again in real time.
 pub(super) const BACKLOG: u64 = 4096;
 
 /// Settings of TCP that switch off its timers, and its tuning by measured times.
-const SETTINGS: [(&str, &str); 12] = [
+const SETTINGS: [(&str, &str); 15] = [
+    // Root runs under another name here, and keeps the low ports.
+    ("ip_unprivileged_port_start", "0"),
     ("tcp_autocorking", "0"),
     ("tcp_comp_sack_nr", "0"),
     ("tcp_congestion_control", "reno"),
@@ -20,8 +28,11 @@ const SETTINGS: [(&str, &str); 12] = [
     ("tcp_max_tw_buckets", "0"),
     ("tcp_moderate_rcvbuf", "0"),
     ("tcp_no_metrics_save", "1"),
+    // See `set_writable`.
+    ("tcp_notsent_lowat", "0"),
     ("tcp_rmem", "4096 2097152 2097152"),
     ("tcp_slow_start_after_idle", "0"),
+    ("tcp_syn_retries", "127"),
     ("tcp_timestamps", "0"),
     ("tcp_wmem", "4096 2097152 2097152"),
 ];
@@ -39,6 +50,8 @@ pub(super) fn set_up() -> io::Result<()> {
     for (name, value) in SETTINGS {
         std::fs::write(format!("/proc/sys/net/ipv4/{name}"), value)?;
     }
+    // Multipath TCP lacks some of the options that faults need. Its users fall back to TCP, as where the kernel lacks it.
+    let _ = std::fs::write("/proc/sys/net/mptcp/enabled", "0");
     let kernel =
         File::from(socket(AddressFamily::Netlink, SockType::Raw, SockFlag::empty(), None)?);
     let up = libc::IFF_UP.to_ne_bytes();
@@ -53,6 +66,13 @@ pub(super) fn set_up() -> io::Result<()> {
         request(&kernel, libc::RTM_NEWROUTE, libc::NLM_F_CREATE, &route)?;
     }
     Ok(())
+}
+
+/// Decides whether a connection takes bytes, and what `poll` and `epoll` say about that. It does while it has fewer
+/// unsent bytes than a limit. Only the default of that limit can be 0, so each socket needs this call before its use.
+pub(super) fn set_writable(socket: &Descriptor, is_writable: bool) {
+    let limit = if is_writable { i32::MAX } else { 0 };
+    let _ = raw::set_tcp_option(&socket.file, libc::TCP_NOTSENT_LOWAT, limit);
 }
 
 /// Returns whether the loopback has IPv6, whose route the kernel adds in the background.

@@ -10,7 +10,7 @@ use nix::errno::Errno;
 use nix::unistd::Pid;
 use rustc_hash::FxHashMap;
 
-use super::clocks::{self, ClockPage, Clocks, Time};
+use super::clocks::{self, BOOT_TIMES, ClockPage, Clocks, Time, UPTIMES};
 use super::descriptors::{Descriptor, errno};
 use super::disk::Disk;
 use super::network::Network;
@@ -21,7 +21,8 @@ use super::threads::{Process, Thread};
 use super::timers::Timer;
 use super::waiting::Waiting;
 use crate::job::{DIRECTORY, Error, Job, Report};
-use crate::order::{CallKind, Crash};
+use crate::liberty::Liberties;
+use crate::order::{CallKind, Crash, DiskError};
 
 /// Number of nodes that orders can name. Each takes its generators from the seed, so another number changes all runs.
 const MOST_NODES: usize = 64;
@@ -44,20 +45,40 @@ pub(super) struct Node {
     pub in_memory: Vec<PathBuf>,
     /// Differs between machines, and changes at each boot.
     pub boot_id: u128,
+    /// Decides the order in which its directories list their entries.
+    pub salt: u64,
     pub disk_delay: Time,
+    pub disk_error: Option<DiskError>,
     pub longest_stall: Time,
 }
 
 impl Node {
+    fn new(number: usize, liberties: &Liberties, random: &mut Rng) -> Node {
+        let mut clocks = Clocks::default();
+        clocks.reboot(0, random.i64(UPTIMES));
+        Node {
+            clocks,
+            disk: Disk::new(liberties.clone()),
+            entropy: random.fork(),
+            random: random.fork(),
+            in_memory: Vec::new(),
+            boot_id: (number as u128) << 96,
+            salt: random.u64(..),
+            disk_delay: 0,
+            disk_error: None,
+            longest_stall: 0,
+        }
+    }
+
     /// Does what a loss of power does to a machine without processes. Returns a few words about each loss on its disk.
     pub fn reboot(&mut self, now: Time) -> std::io::Result<Vec<String>> {
         self.boot_id += 1;
-        self.clocks.reboot(now);
+        self.clocks.reboot(now, self.random.i64(BOOT_TIMES));
         for path in self.in_memory.drain(..).rev() {
             drop(std::fs::remove_file(&path).or_else(|_| std::fs::remove_dir(&path)));
         }
         self.disk.write_back_if_due(now);
-        self.disk.lose_power(&mut self.random)
+        self.disk.lose_power(self.random.fork())
     }
 }
 
@@ -103,6 +124,9 @@ pub(super) struct Machine {
     pub network: Network,
     pub aim: Option<Aim>,
     pub follows_disks: bool,
+    pub liberties: Liberties,
+    /// Whether any process has created a special file.
+    pub has_named_pipes: bool,
     /// The wall clock at the last write to each file.
     pub modified: FxHashMap<FileId, Time>,
     /// The real time of the beginning, in seconds and nanoseconds, as files have it.
@@ -121,16 +145,7 @@ pub(super) struct Machine {
 impl Machine {
     pub fn new(job: &Job) -> Result<Machine, Error> {
         let mut random = Rng::with_seed(job.seed);
-        let node = |number| Node {
-            clocks: Clocks::default(),
-            disk: Disk::default(),
-            entropy: random.fork(),
-            random: random.fork(),
-            in_memory: Vec::new(),
-            boot_id: (number as u128) << 96,
-            disk_delay: 0,
-            longest_stall: 0,
-        };
+        let node = |number| Node::new(number, &job.liberties, &mut random);
         let page = ClockPage::create()?;
         let image = std::fs::metadata(clocks::IMAGE)?;
         Ok(Machine {
@@ -150,6 +165,8 @@ impl Machine {
             network: Network::default(),
             aim: None,
             follows_disks: job.follows_disks,
+            liberties: job.liberties.clone(),
+            has_named_pipes: false,
             modified: FxHashMap::default(),
             real_start: [image.mtime() as u64, image.mtime_nsec() as u64],
             temporary: image.dev(),
@@ -179,6 +196,16 @@ impl Machine {
         Ok(new)
     }
 
+    /// Returns all descriptors that the processes of a node have.
+    pub fn descriptors_of(&mut self, node: usize) -> Vec<Rc<Descriptor>> {
+        let mut all = Vec::new();
+        for pid in self.processes_of(node) {
+            let numbers = procfs::descriptors(pid).into_iter();
+            all.extend(numbers.filter_map(|number| self.descriptor(pid, number as u64).ok()));
+        }
+        all
+    }
+
     /// Returns the identities of the descriptors of a node, apart from one that is `closing`.
     pub fn open_files(&self, node: usize, closing: Option<(Pid, i32)>) -> BTreeSet<String> {
         let numbers = |pid| procfs::descriptors(pid).into_iter().map(move |number| (pid, number));
@@ -190,15 +217,17 @@ impl Machine {
         all.map(|(pid, number)| procfs::identity(pid, number)).collect()
     }
 
-    /// Drops the eventfds that stand in for files which a node no longer has.
-    pub fn drop_closed_counters(&mut self, node: usize, closing: Option<(Pid, i32)>) {
+    /// Drops the timers, signalfds and connection attempts whose files a node no longer has.
+    pub fn drop_closed_files(&mut self, node: usize, closing: Option<(Pid, i32)>) {
         if self.signal_files.iter().any(|one| one.node == node)
             || self.timers.iter().any(|one| one.node == node)
+            || self.network.attempts.all.iter().any(|one| one.link.0 == node)
         {
             let open = self.open_files(node, closing);
             let is_open = |counter: &Descriptor| open.contains(counter.identity());
             self.timers.retain(|one| one.node != node || one.counter().is_none_or(is_open));
             self.signal_files.retain(|one| one.node != node || is_open(&one.counter));
+            self.network.attempts.all.retain(|one| one.link.0 != node || is_open(&one.socket));
         }
     }
 

@@ -13,11 +13,15 @@ use nix::mount::{MsFlags, mount};
 use nix::sched::{CloneFlags, CpuSet, sched_getaffinity, sched_getcpu, sched_setaffinity, unshare};
 use nix::unistd::{Pid, getegid, geteuid, sethostname};
 
+use super::cures::forbidden;
 use super::raw;
 use crate::job::{DIRECTORY, Error, Job, OWN_FOLDER};
 
 /// Directories that begin empty, because their contents change between runs.
 const PRIVATE: [&str; 4] = ["/tmp", "/var/tmp", "/dev/shm", "/sys/fs/cgroup"];
+
+/// The number of the user `nobody`, and of its group.
+const NOBODY: u32 = 65_534;
 
 /// Returns only in the first process of the new namespaces, with the entries of temporary directories that stay visible.
 pub(super) fn enter(job: &Job) -> Result<Vec<PathBuf>, Error> {
@@ -59,8 +63,10 @@ fn create() -> io::Result<()> {
             | CloneFlags::CLONE_NEWUTS,
     )?;
     fs::write("/proc/self/setgroups", "deny")?;
-    fs::write("/proc/self/uid_map", format!("{user} {user} 1"))?;
-    fs::write("/proc/self/gid_map", format!("{group} {group} 1"))
+    // Many servers refuse to run as root. Under its new name, root still owns its files.
+    let line = |id: u32| format!("{} {id} 1", if user.is_root() { NOBODY } else { id });
+    fs::write("/proc/self/uid_map", line(user.as_raw()))?;
+    fs::write("/proc/self/gid_map", line(group.as_raw()))
 }
 
 fn mount_new(kind: &str, place: &str) -> io::Result<()> {
@@ -105,35 +111,4 @@ fn is_named(path: &Path, job: &Job) -> bool {
     path != Path::new(DIRECTORY)
         && (job.working_directory.starts_with(path)
             || job.command.iter().chain(job.environment.values()).any(mentions))
-}
-
-/// Returns the error for a step that the machine does not permit, with the cure that fits its settings.
-pub(super) fn forbidden(step: &str, error: &io::Error) -> Error {
-    let is = |setting: &str, value| {
-        fs::read_to_string(format!("/proc/sys/{setting}")).is_ok_and(|text| text.trim() == value)
-    };
-    let cure = if is("user/max_user_namespaces", "0") {
-        "user namespaces are switched off; raise the sysctl user.max_user_namespaces".to_owned()
-    } else if is("kernel/unprivileged_userns_clone", "0") {
-        "only root may create user namespaces; set the sysctl kernel.unprivileged_userns_clone to 1"
-            .to_owned()
-    } else if is("kernel/yama/ptrace_scope", "3") {
-        "Yama forbids ptrace; boot with the sysctl kernel.yama.ptrace_scope below 3".to_owned()
-    } else if ["/.dockerenv", "/run/.containerenv"].iter().any(|mark| Path::new(mark).exists()) {
-        "start the container with --security-opt systempaths=unconfined, and with profiles of seccomp and \
-         AppArmor that allow unshare, mount, sethostname, personality and pidfd_getfd, or else with --security-opt \
-         seccomp=unconfined --security-opt apparmor=unconfined"
-            .to_owned()
-    } else if is("kernel/apparmor_restrict_unprivileged_userns", "1") {
-        format!(
-            "AppArmor restricts user namespaces; allow them for this program alone: write `abi <abi/4.0>, profile \
-             quorate {:?} flags=(unconfined) {{ userns, }}` to /etc/apparmor.d/quorate, and run `apparmor_parser -r` \
-             on that file",
-            std::env::current_exe().unwrap_or_default()
-        )
-    } else {
-        "they need Linux 5.11 or later, with user namespaces, seccomp and ptrace, and no debugger or sandbox around them"
-            .to_owned()
-    };
-    Error::Unavailable(format!("{step} fails with: {error}; {cure}"))
 }

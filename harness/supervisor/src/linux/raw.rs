@@ -125,6 +125,16 @@ pub(super) fn reset(socket: &File) {
     unsafe { libc::connect(socket.as_raw_fd(), &raw const nowhere, size_of_val(&nowhere) as u32) };
 }
 
+/// Sets an option of TCP that nix lacks.
+pub(super) fn set_tcp_option(socket: &File, option: i32, value: i32) -> nix::Result<()> {
+    let (number, size) = (socket.as_raw_fd(), size_of_val(&value) as u32);
+    // SAFETY: the value has the stated size.
+    let result = unsafe {
+        libc::setsockopt(number, libc::IPPROTO_TCP, option, (&raw const value).cast(), size)
+    };
+    Errno::result(result).map(drop)
+}
+
 /// Returns the child in the parent, and `None` in the child.
 pub(super) fn fork() -> std::io::Result<Option<Pid>> {
     if std::fs::read_dir("/proc/self/task")?.count() != 1 {
@@ -160,8 +170,8 @@ pub(super) fn cpuid(leaf: u32, subleaf: u32) -> [u32; 4] {
     [answer.eax, answer.ebx, answer.ecx, answer.edx]
 }
 
-/// Where each program gets the clock's image. The kernel puts nothing there.
-pub(super) const IMAGE_ADDRESS: u64 = 0x7f00_0000_0000;
+/// Where each program gets the clock's image: in the gap that the kernel leaves below the stack, near the vDSO.
+pub(super) const IMAGE_ADDRESS: u64 = 0x7fff_f800_0000;
 
 /// In the upper half of a descriptor, this value lets a shortcut pass the filter.
 pub(super) const MARK: u64 = 0x5175_6f72 << 32;

@@ -1,6 +1,7 @@
 //! The state of threads and processes.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::fs::File;
 use std::os::fd::OwnedFd;
 use std::rc::Rc;
 
@@ -9,6 +10,7 @@ use syscalls::Sysno;
 
 use super::clocks::{Deadline, Time};
 use super::descriptors::Descriptor;
+use super::disk::PendingSync;
 use super::tracee::Tracee;
 
 /// What a thread does at the beginning of its next turn.
@@ -27,6 +29,10 @@ pub(super) enum Next {
 pub(super) struct Progress {
     pub deadline: Option<Deadline>,
     pub bytes: usize,
+    /// The sync for whose end it waits.
+    pub sync: Option<PendingSync>,
+    /// The end of a named pipe that stands in for a reader while that waits in `open`.
+    pub pipe: Option<File>,
 }
 
 /// A supervised thread, with the state of its present system call.

@@ -36,8 +36,11 @@ pub(super) fn contents(descriptor: &Descriptor, node: &mut Node, now: Time) -> O
         }
         ["proc", "sys", "kernel", "random", "boot_id"] => uuid(node.boot_id),
         ["proc", "sys", "kernel", "random", "uuid"] => uuid(node.entropy.u128(..)),
-        ["proc", "diskstats" | "vmstat" | "interrupts"]
-        | ["proc", .., "smaps" | "smaps_rollup"] => String::new(),
+        ["sys", .., "since_epoch"] => format!("{}\n", node.clocks.read(Clock::Wall, now) / SECOND),
+        ["proc", "diskstats" | "vmstat" | "interrupts" | "schedstat" | "timer_list"]
+        | ["proc", "driver", "rtc"]
+        | ["sys", .., "rtc", _, "date" | "time"]
+        | ["proc", .., "sched" | "smaps" | "smaps_rollup"] => String::new(),
         ["proc", .., "stat"] => without_usage(&real())?,
         ["proc", .., "statm"] => "4096 4096 0 0 0 0 0\n".to_owned(),
         ["proc", .., "schedstat"] => "0 0 0\n".to_owned(),

@@ -41,7 +41,11 @@ pub(super) struct Wait {
     pub futex: Option<(Futex, u32)>,
     /// Whether the end of any thread or process wakes it.
     pub is_for_exit: bool,
+    /// Whether the opening of any named pipe wakes it.
+    pub is_for_pipe: bool,
     pub on_signal: OnSignal,
+    /// The result of the call if its process is stopped meanwhile. Most calls go on; signal(7) lists the others.
+    pub on_pause: Option<i64>,
     /// The blocked signals, if the call replaces them.
     pub mask: Option<u64>,
     /// Signals that end the wait even if they are blocked.

@@ -18,9 +18,6 @@ pub(super) const PAGE: usize = 4096;
 /// The machine code of the instruction `syscall`.
 pub(super) const SYSCALL: [u8; 2] = [0x0f, 0x05];
 
-/// The image has a page of data and a page of code before its vDSO.
-pub(super) const VDSO_OFFSET: usize = 2 * PAGE;
-
 /// The instruction of `clock_getres` in x86_64.s.
 pub(super) const SYSCALL_IN_IMAGE: u64 = IMAGE_ADDRESS + PAGE as u64 + 512 + 5;
 
@@ -133,25 +130,49 @@ fn cpuid(leaf: u32, subleaf: u32) -> [u32; 4] {
     }
 }
 
-/// Returns the clock's image, with a copy of the kernel's `vdso` whose functions jump to those of x86_64.s.
-pub(super) fn clock_image(vdso: &[u8]) -> io::Result<Vec<u8>> {
-    let unreadable = |error| io::Error::other(format!("the vDSO cannot be read: {error}"));
-    let code = &raw::QUORATE_CLOCK_CODE;
-    let mut image = [&[0; VDSO_OFFSET], vdso].concat();
-    image[PAGE..][..code.len()].copy_from_slice(code);
-    let file = ElfBytes::<LittleEndian>::minimal_parse(vdso).map_err(unreadable)?;
-    let table = file.dynamic_symbol_table().map_err(unreadable)?;
-    let (symbols, names) = table.ok_or_else(|| io::Error::other("the vDSO has no symbols"))?;
-    for symbol in symbols {
-        let name = names.get(symbol.st_name as usize).map_err(unreadable)?;
-        let name = name.trim_start_matches("__vdso_");
-        let Some(index) = FUNCTIONS.iter().position(|known| *known == name) else { continue };
-        let from = VDSO_OFFSET + symbol.st_value as usize;
-        let to = PAGE + index * code.len() / FUNCTIONS.len();
-        let [a, b, c, d] = (to as i32 - from as i32 - 5).to_le_bytes();
-        image[from..from + 5].copy_from_slice(&[0xe9, a, b, c, d]);
+/// Returns the clock's image: a page of data, and a page with the code of x86_64.s.
+pub(super) fn clock_image() -> Vec<u8> {
+    let mut image = [&[0; PAGE][..], &raw::QUORATE_CLOCK_CODE].concat();
+    image.resize(2 * PAGE, 0);
+    image
+}
+
+/// A function of the kernel's vDSO. It is changed in place, because programs have several ways to find it.
+#[derive(Clone, Copy)]
+pub(super) struct VdsoFunction {
+    offset: u64,
+    /// The address of the code that replaces it.
+    target: u64,
+}
+
+impl VdsoFunction {
+    pub fn all(vdso: &[u8]) -> io::Result<Vec<VdsoFunction>> {
+        let unreadable = |error| io::Error::other(format!("the vDSO cannot be read: {error}"));
+        let file = ElfBytes::<LittleEndian>::minimal_parse(vdso).map_err(unreadable)?;
+        let table = file.dynamic_symbol_table().map_err(unreadable)?;
+        let (symbols, names) = table.ok_or_else(|| io::Error::other("the vDSO has no symbols"))?;
+        let (room, mut all) = (raw::QUORATE_CLOCK_CODE.len() / FUNCTIONS.len(), Vec::new());
+        for symbol in symbols {
+            let name =
+                names.get(symbol.st_name as usize).map_err(unreadable)?.strip_prefix("__vdso_");
+            if let Some(index) = FUNCTIONS.iter().position(|known| Some(*known) == name) {
+                let target = IMAGE_ADDRESS + (PAGE + index * room) as u64;
+                all.push(VdsoFunction { offset: symbol.st_value, target });
+            }
+        }
+        Ok(all)
     }
-    Ok(image)
+
+    /// Returns an address and its new code, given the address of the vDSO; `None` if the image is out of reach.
+    pub fn edit(self, vdso: u64) -> Option<(u64, Vec<u8>)> {
+        Some((vdso + self.offset, jump(vdso + self.offset, self.target)?))
+    }
+}
+
+/// Returns the code of a jump; `None` if it would go further than 2 GiB.
+fn jump(from: u64, to: u64) -> Option<Vec<u8>> {
+    let distance = i32::try_from(to.wrapping_sub(from + 5) as i64).ok()?;
+    Some([&[0xe9][..], &distance.to_le_bytes()].concat())
 }
 
 /// The ways in which the GNU C library 2.36 and Go prepare a call. Instructions cannot be decoded backwards, so the
@@ -206,11 +227,9 @@ impl CallSite {
     /// Returns the code for a new page and then the jump to it, each with its address. Nothing if it is out of reach.
     pub fn edits(&self, page: u64) -> Vec<(u64, Vec<u8>)> {
         let from = self.address - self.preparation.len() as u64;
-        let Ok(distance) = i32::try_from(page.wrapping_sub(from + 5) as i64) else {
-            return Vec::new();
-        };
+        let Some(jump) = jump(from, page) else { return Vec::new() };
         let exits = [self.address, self.address + SYSCALL.len() as u64].map(u64::to_le_bytes);
         let shortcut = [self.preparation, &raw::QUORATE_SHORTCUT_CODE, exits.as_flattened()];
-        vec![(page, shortcut.concat()), (from, [&[0xe9][..], &distance.to_le_bytes()].concat())]
+        vec![(page, shortcut.concat()), (from, jump)]
     }
 }

@@ -1,6 +1,10 @@
 // Each case prints the same with and without the supervisor, however slow the machine is.
 #include "common.h"
 
+#include <dlfcn.h>
+#include <sys/auxv.h>
+#include <sys/timex.h>
+
 static int ends[2], word, other_word;
 static char big[12 << 20], byte;
 static volatile int caught;
@@ -445,4 +449,67 @@ CASE(a_descriptor_with_shortcuts_begins_to_block) {
     fcntl(ends[0], F_SETFL, O_NONBLOCK), pass_bytes_without_blocking();
     close(ends[0]), close(ends[1]), pipe(ends);
     await_two_bytes();
+}
+
+static void *open_pipe_later(void *unused) {
+    rest(10);
+    int own = open("pipe", word ? O_RDONLY : O_WRONLY);
+    if (word) read(own, &byte, 1);
+    else if (other_word) write(own, "x", 1);
+    return close(own), NULL;
+}
+
+CASE(named_pipes) {
+    unlink("pipe"), mkfifo("pipe", 0600);
+    SHOW(open("pipe", O_WRONLY | O_NONBLOCK));
+    for (int round = 0; round < 3; round++) {
+        word = round == 2, other_word = round == 1;
+        long began = now();
+        pthread_t other = spawn(open_pipe_later);
+        int own = open("pipe", word ? O_WRONLY | O_CREAT | O_TRUNC : O_RDONLY, 0600);
+        SHOW(now() - began >= 10 * MS), SHOW(fcntl(own, F_GETFL) & O_NONBLOCK);
+        SHOW(word ? write(own, "x", 1) : read(own, &byte, 1));
+        pthread_join(other, NULL), close(own);
+    }
+    ring_often(0);
+    SHOW(open("pipe", O_RDONLY));
+}
+
+// A stop interrupts only some calls. The parent repeats its stops until the call has ended.
+static void pause_during(long (*call)(void)) {
+    int child = fork(), status;
+    if (!child) _exit(call() < 0 ? errno : 0);
+    while (!waitpid(child, &status, WNOHANG)) rest(5), kill(child, SIGSTOP), rest(5), kill(child, SIGCONT);
+    puts(strerror(WEXITSTATUS(status)));
+}
+
+static long await_events(void) { return epoll_wait(epoll_create1(0), &(struct epoll_event){0}, 1, -1); }
+
+static long await_no_signal(void) { return sigwaitinfo(&(sigset_t){0}, NULL); }
+
+static long poll_briefly(void) { return poll(NULL, 0, 40); }
+
+static long read_with_timeout(void) {
+    setsockopt(ends[0], SOL_SOCKET, SO_RCVTIMEO, &(struct timeval){999}, sizeof(struct timeval));
+    return read(ends[0], &byte, 1);
+}
+
+CASE(pauses) {
+    connect_ends();
+    pause_during(await_events), pause_during(await_no_signal), pause_during(poll_briefly), pause_during(read_with_timeout);
+}
+
+// rustix finds the vDSO by the kernel's own copy of the auxiliary vector.
+CASE(all_ways_to_the_clock_agree) {
+    unsigned long pair[2], vdso = 0;
+    for (int file = open("/proc/self/auxv", O_RDONLY); read(file, pair, 16) == 16;)
+        if (*pair == AT_SYSINFO_EHDR) vdso = pair[1];
+    char *function = dlsym(dlopen("linux-vdso.so.1", RTLD_LAZY), "__vdso_clock_gettime");
+    int (*read_clock)(int, struct timespec *) = (void *)(function - getauxval(AT_SYSINFO_EHDR) + vdso);
+    struct timespec own;
+    struct timex state = {0};
+    long before = reading(CLOCK_REALTIME) / MS / 1000;
+    read_clock(CLOCK_REALTIME, &own);
+    SHOW(ntp_adjtime(&state) >= 0);
+    SHOW(before <= own.tv_sec && own.tv_sec <= state.time.tv_sec && state.time.tv_sec <= reading(CLOCK_REALTIME) / MS / 1000);
 }

@@ -49,7 +49,19 @@ CASE(reboots) {
     long wall = reading(CLOCK_REALTIME);
     lose_power(), run(show_boot);
     assert(reading(CLOCK_REALTIME) >= wall);
+    status_of(start(1, show_boot));
 }
+
+static void list_new_files(void) {
+    mkdir("data", 0700), chdir("data");
+    for (char name[] = "0"; *name < '9'; ++*name) put(name, "");
+    DIR *all = opendir(".");
+    for (struct dirent *entry; (entry = readdir(all));) printf("%s", entry->d_name);
+}
+
+CASE(is_not_root) { assert(geteuid() && getegid() && !bind(socket(AF_INET, SOCK_STREAM, 0), &(struct sockaddr_in){AF_INET, htons(80)}, 16)); }
+
+CASE(lists) { run(list_new_files); }
 
 static void write_temporary_files(void) { put("/var/tmp/data", "x"), put("/tmp/data", "x"), put("log", "x"); }
 

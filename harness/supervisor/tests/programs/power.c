@@ -58,6 +58,24 @@ CHANGE(folders, mkdir("b", 0700), rename("a", "b/c"))
 CHANGE(careless_replace, put(creat("b", 0600), "n"), rename("b", "a"))
 CHANGE(replace, put(file = creat("b", 0600), "n"), fsync(file), rename("b", "a"))
 CHANGE(durable_replace, change_replace(), fsync(open(".", O_RDONLY)))
+CHANGE(renamed_and_synced, change_replace(), fsync(file))
+CHANGE(replace_and_overwrite_other, int other = creat("c", 0600); put(other, "o"), sync(), change_replace();
+       lseek(other, 0, SEEK_SET), put(other, "n"), fdatasync(other))
+CHANGE(replace_and_append_to_other, int other = creat("c", 0600); sync(), change_replace(), put(other, "n"), fdatasync(other))
+CHANGE(new_file_is_synced, mkdir("b", 0700), put(file = creat("b/c", 0600), "n"), fdatasync(file))
+CHANGE(truncated_and_synced, ftruncate(file, 0), put(file, "n"), fdatasync(file))
+
+static void *append_soon(void *unused) { return usleep(1), put(file, "y"), NULL; }
+static void *overwrite_soon(void *unused) { return usleep(1), lseek(file, 0, SEEK_SET), put(file, "y"), NULL; }
+static void *end_soon(void *unused) { usleep(1), _exit(0); }
+
+CHANGE(append_during_sync, put(file, "n"), spawn(append_soon), fdatasync(file))
+CHANGE(overwrite_during_sync, ftruncate(file, 0), put(file, "n"), spawn(overwrite_soon), fdatasync(file))
+CHANGE(dsync_of_a_part, put(file, "oo"), fsync(file), lseek(file, PAGE, SEEK_SET), put(file, "n"), put(open("a", O_WRONLY | O_DSYNC), "n"))
+CHANGE(dsync_is_cut_short, file = open("a", O_WRONLY | O_DSYNC), spawn(end_soon), put(file, "n"))
+CHANGE(msync_of_a_part, put(file, "oo"), fsync(file);
+       char *pages = mmap(NULL, 2 * PAGE, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+       msync(memset(pages, 'n', 2 * PAGE), PAGE, MS_SYNC))
 CHANGE(copied, int from = open("b", O_CREAT | O_RDWR, 0600); put(from, "n"), sync();
        copy_file_range(from, &(off_t){0}, file, &(off_t){PAGE}, 1 << 30, 0))
 CHANGE(sent, int from = open("b", O_CREAT | O_RDWR, 0600); put(from, "n"), sync(); sendfile(file, from, &(off_t){0}, 1 << 30))

@@ -3,6 +3,7 @@
 
 #include <sys/auxv.h>
 #include <sys/random.h>
+#include <sys/shm.h>
 #include <sys/sysinfo.h>
 #include <sys/times.h>
 
@@ -28,6 +29,9 @@ CASE(sources) {
     printf("%ld %ld %ld %p %p\n", random[0], random[1], *(long *)getauxval(AT_RANDOM), random, malloc(1));
     printf("%llu %ld %ld %ld\n", __rdtsc(), reading(CLOCK_REALTIME), reading(CLOCK_PROCESS_CPUTIME_ID), times(NULL));
     printf("%ld %ld %d %d\n", usage.ru_utime.tv_usec, machine.freeram, address.sin_port, getpid());
+    struct shmid_ds segment;
+    shmctl(shmget(IPC_PRIVATE, 1, 0600), IPC_STAT, &segment);
+    assert(segment.shm_ctime == time(NULL));
     assert(get_nprocs() == 1 && sched_getcpu() == 0);
     assert(!system("set -e; pwd; touch c a b; ls -f; stat -c %y%z%w a; stat -f -c %a .; mktemp; ls /tmp /dev/shm; cd /proc;"
                    "cat uptime loadavg stat meminfo self/stat self/status self/mountinfo sys/kernel/random/uuid"));
@@ -92,7 +96,8 @@ CASE(spins) {
     for (;;) continue;
 }
 
-CASE(blocks) { mkfifo("fifo", 0600), open("fifo", O_RDONLY); }
+// The supervisor knows only of the named pipes that are created during the run.
+CASE(blocks) { open(getenv("OLD_PIPE"), O_RDONLY); }
 
 CASE(deadlocks) { pause(); }
 

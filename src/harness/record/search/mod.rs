@@ -210,11 +210,14 @@ impl Search<'_> {
         if let Some(node) = run.diagnosis.unread.first() {
             report.unread.get_or_insert_with(|| Unread { runs: 0, first: node.clone() }).runs += 1;
         }
+        report.unserved += u64::from(run.diagnosis.unread.len() == run.recipe.nodes);
         let has = |kind| run.diagnosis.faults.iter().any(|fault| fault.fault == kind);
         if has(recorder::STOP) && !has(recorder::ABORT) {
-            report.remarks.insert(
-                "a node has stopped while a clock was wrong, and was started again".to_owned(),
-            );
+            let remark = match run.diagnosis.has_broken_disk {
+                true => "a node has stopped after a fault of a disk, which is no finding",
+                false => "a node has stopped while a clock was wrong, and was started again",
+            };
+            report.remarks.insert(remark.to_owned());
         }
         for fault in run.diagnosis.injected() {
             *report.faults.entry(fault.fault.clone()).or_default() += 1;
@@ -268,16 +271,20 @@ impl Search<'_> {
     fn shrink(&self, run: Examined, symptom: Symptom, origin: Origin) -> Result<Finding, Failure> {
         let mut shrinker = Shrinker::new(self.examiner, run, symptom);
         let repeats = shrinker.repeat()?;
-        let mut needs = None;
+        let (mut needs, mut liberties) = (None, None);
         if repeats == Some(true) {
             shrinker.shrink(self.space)?;
-            needs = waiting::why_over().is_none().then(|| needs::of(&shrinker.best, self.space));
+        }
+        if repeats == Some(true) && waiting::why_over().is_none() {
+            needs = Some(needs::of(&shrinker.best, self.space));
+            liberties = Some(shrinker.best.recipe.liberties.iter().copied().collect());
         }
         let origin = Origin {
             repeats,
             shrinking_runs: shrinker.runs,
             shrinking_cut_short: shrinker.cut_short(),
             needs,
+            liberties,
             ..origin
         };
         self.store.keep(&mut shrinker.best, &shrinker.symptom, origin)

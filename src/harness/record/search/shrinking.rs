@@ -1,7 +1,7 @@
 //! Shrinks a finding: an earlier end, and fewer faults, nodes and clients. Each candidate must show the same symptom.
 
 use base::shrink::leave_out_steps;
-use recorder::seeded::{Recipe, SearchSpace};
+use recorder::seeded::{Liberty, Recipe, SearchSpace};
 
 use crate::harness::record::examiner::{Examined, Examiner};
 use crate::harness::record::symptoms::Symptom;
@@ -12,7 +12,7 @@ use crate::shared::runtime::waiting;
 /// Number of seeds for what follows a change. One other seed gives a candidate a second chance at twice the cost.
 const SEEDS: u64 = 2;
 
-/// The same for a run with only the last faults, which is cheap and misses more often.
+/// The same for a run with only the last faults, which is cheap and misses more often, and for one without a liberty.
 const SEEDS_OF_SHORT_RUNS: u64 = 6;
 
 /// Number of runs after which shrinking ends, so that it takes less time than a default search.
@@ -75,7 +75,7 @@ impl<'a> Shrinker<'a> {
         waiting::why_over().or(self.has_hit_limit.then_some("its runs were used up"))
     }
 
-    /// Makes the faults as mild as the symptom allows. The report names what remains, so this has no limit of runs.
+    /// Makes the faults and the machines as mild as the symptom allows. The report names what remains, so this has no limit of runs.
     fn find_cause(&mut self) -> Result<(), Failure> {
         if self.has_hit_limit {
             for kind in self.best.recipe.fault_kinds() {
@@ -83,7 +83,16 @@ impl<'a> Shrinker<'a> {
             }
         }
         self.try_seeds(SEEDS, Recipe::without_lost_data)?;
-        self.try_seeds(SEEDS * self.best.recipe.nodes as u64, Recipe::on_one_node).map(drop)
+        self.try_seeds(SEEDS * self.best.recipe.nodes as u64, Recipe::on_one_node)?;
+        // Most findings need no liberty at all.
+        if !self.try_seeds(1, |recipe, attempt| recipe.without_liberties(&Liberty::ALL, attempt))? {
+            for liberty in Liberty::ALL {
+                self.try_seeds(SEEDS_OF_SHORT_RUNS, |recipe, attempt| {
+                    recipe.without_liberties(&[liberty], attempt)
+                })?;
+            }
+        }
+        Ok(())
     }
 
     fn leave_out_faults(&mut self) -> Result<(), Failure> {

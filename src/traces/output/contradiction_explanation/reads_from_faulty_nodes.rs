@@ -7,10 +7,11 @@ use crate::shared::output::formatting::and;
 
 /// Descriptions of a node that has a fault. The first text of a pair is a part of the fault's name: with the
 /// fault `pause` or `start-pause`, a node is "paused".
-const NODE_STATES: [(&str, &str); 8] = [
+const NODE_STATES: [(&str, &str); 9] = [
     ("pause", "paused"),
     ("kill", "down"),
     ("power-loss", "down"),
+    ("corrupt", "down"),
     ("wipe", "down, and without its data,"),
     ("partition", "separated from other nodes"),
     ("mute", "unable to send to other nodes"),

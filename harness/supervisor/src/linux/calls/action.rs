@@ -31,8 +31,11 @@ pub(super) type Answer = nix::Result<Action>;
 /// The answer of a call that succeeds with 0.
 pub(super) const DONE: Answer = Ok(Action::Return(0));
 
+/// The result of a call that fails with `EINTR`.
+pub(super) const INTERRUPTION: i64 = -(Errno::EINTR as i64);
+
 /// Lets a signal end a wait with `EINTR`.
-pub(super) const INTERRUPTED: OnSignal = OnSignal::Return(-(Errno::EINTR as i64));
+pub(super) const INTERRUPTED: OnSignal = OnSignal::Return(INTERRUPTION);
 
 /// Returns a quiet answer, also for an error.
 pub(super) fn quietly(result: nix::Result<i64>) -> Answer {

@@ -56,8 +56,12 @@ impl Buffers {
     }
 
     pub fn gather(&self, thread: &Thread) -> nix::Result<Vec<u8>> {
+        self.gather_some(thread, CHUNK)
+    }
+
+    pub fn gather_some(&self, thread: &Thread, most: usize) -> nix::Result<Vec<u8>> {
         let parts =
-            self.rest(thread, CHUNK).map(|(address, length)| thread.tracee.read(address, length));
+            self.rest(thread, most).map(|(address, length)| thread.tracee.read(address, length));
         Ok(parts.collect::<nix::Result<Vec<_>>>()?.concat())
     }
 

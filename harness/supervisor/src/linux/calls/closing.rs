@@ -21,8 +21,11 @@ impl Machine {
         };
         self.release(&descriptor, thread.node);
         let closing = Some((thread.pid, number as i32));
-        if self.timer_of(&descriptor).is_some() || self.signal_file(&descriptor).is_some() {
-            self.drop_closed_counters(thread.node, closing);
+        if self.timer_of(&descriptor).is_some()
+            || self.signal_file(&descriptor).is_some()
+            || self.network.attempts.has(&descriptor)
+        {
+            self.drop_closed_files(thread.node, closing);
         }
         if self.network.holds(&descriptor)
             && !self.open_files(thread.node, closing).contains(descriptor.identity())

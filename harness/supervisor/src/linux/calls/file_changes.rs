@@ -1,43 +1,47 @@
-//! Calls that change or sync files. The kernel makes the change, and the disk of the node learns how to undo it.
+//! Calls that change the names and sizes of files. The kernel makes the change, and the disk learns how to undo it.
 
 use std::fs::File;
-use std::io::{self, Seek};
+use std::io;
 use std::ops::Range;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
-use nix::fcntl::OFlag;
+use nix::errno::Errno;
 use nix::libc;
 use syscalls::Sysno;
 
 use super::action::{Action, Answer, DONE, quietly};
-use super::buffers::{Buffers, offset};
 use crate::job::DIRECTORY;
-use crate::linux::clocks::{Clock, MICROSECOND, Time};
-use crate::linux::descriptors::{Descriptor, Kind, errno};
-use crate::linux::disk::{Change, Disk};
+use crate::linux::clocks::Clock;
+use crate::linux::descriptors::errno;
+use crate::linux::disk::{Change, Disk, Removed};
 use crate::linux::machine::Machine;
 use crate::linux::places::{Place, Use};
-use crate::linux::procfs::{self, FileId};
-use crate::linux::removed::Removed;
 use crate::linux::threads::Thread;
-
-/// Time that a sync takes: about that of an SSD, and long enough for other threads to run meanwhile.
-const SYNC_TIME: Range<Time> = 100 * MICROSECOND..900 * MICROSECOND;
-
-/// Number of files whose times are kept. Files without a name would add to them for ever.
-const MOST_TIMES: usize = 100_000;
+use crate::order::DiskError;
 
 /// The descriptor of a directory, and the address of a path in it.
-type Name = (u64, u64);
+pub(super) type Name = (u64, u64);
 
 impl Machine {
     fn is_followed(&self, thread: &Thread, path: &Path) -> bool {
         self.follows_disks && self.place(thread.node, path) == Place::Disk
     }
 
+    /// Whether the disk with this path has no room for more.
+    pub(super) fn is_full(&self, thread: &Thread, path: &Path) -> bool {
+        self.nodes[thread.node].disk_error == Some(DiskError::Full)
+            && self.is_followed(thread, path)
+    }
+
+    fn require_room(&mut self, thread: &Thread, path: &Path) -> nix::Result<()> {
+        let is_full = self.is_full(thread, path);
+        self.report.has_hit_a_call |= is_full;
+        if is_full { Err(Errno::ENOSPC) } else { Ok(()) }
+    }
+
     /// Tells the disk of a change at `path`. If it cannot follow, everything before becomes durable.
-    fn follow(
+    pub(super) fn follow(
         &mut self,
         thread: &Thread,
         path: &Path,
@@ -53,14 +57,14 @@ impl Machine {
             }
             Ok(()) => return,
             Err(error) => {
-                disk.sync(|_| true);
+                disk.write_back();
                 error.to_string()
             }
         };
         self.remark_kept(path, &why);
     }
 
-    fn remark_kept(&mut self, path: &Path, why: &str) {
+    pub(super) fn remark_kept(&mut self, path: &Path, why: &str) {
         let name = path.strip_prefix(DIRECTORY).unwrap_or(path).display();
         self.remark(format!("a loss of power keeps changes of {name}: {why}"));
     }
@@ -94,157 +98,6 @@ impl Machine {
         Ok(kept.transpose())
     }
 
-    /// Gives a file the virtual time of a write.
-    pub(in crate::linux) fn note_write(&mut self, thread: &Thread, file: FileId) {
-        if self.modified.len() > MOST_TIMES {
-            self.modified.clear();
-        }
-        self.modified.insert(file, self.clocks(thread).read(Clock::Wall, self.now));
-    }
-
-    /// Whether a write to a file neither waits, nor can be lost.
-    pub(in crate::linux) fn writes_freely(&self, thread: &Thread, file: &Descriptor) -> bool {
-        let node = &self.nodes[thread.node];
-        let waits = node.disk_delay > 0 || file.flags().contains(OFlag::O_DSYNC);
-        !(self.place(thread.node, &file.path) == Place::Disk && (waits || self.follows_disks))
-    }
-
-    /// `sendfile` or `copy_file_range` from the descriptor `source` into a file.
-    pub(super) fn copy(
-        &mut self,
-        thread: &mut Thread,
-        call: Sysno,
-        source: u64,
-        target: &Descriptor,
-    ) -> Answer {
-        let source = self.descriptor(thread.pid, source)?;
-        // The kernel cannot copy most of these files either. The caller then reads them, and gets steady contents.
-        if ["/proc", "/sys"].iter().any(|folder| source.path.starts_with(folder)) {
-            return Err(nix::errno::Errno::EINVAL);
-        }
-        self.note_input(&source.path);
-        self.note_use(thread, &source.path, Use::Read);
-        self.write_file(thread, call, target)
-    }
-
-    pub(super) fn write_file(
-        &mut self,
-        thread: &mut Thread,
-        call: Sysno,
-        descriptor: &Descriptor,
-    ) -> Answer {
-        self.note_write(thread, descriptor.id);
-        self.note_use(thread, &descriptor.path, Use::Change);
-        if self.place(thread.node, &descriptor.path) != Place::Disk {
-            return Ok(Action::Quiet(None));
-        }
-        let node = &mut self.nodes[thread.node];
-        node.disk.write_back_if_due(self.now);
-        let (flags, own) = (
-            descriptor.flags(),
-            if call == Sysno::pwritev2 { thread.arguments()[5] as i32 } else { 0 },
-        );
-        let is_synced =
-            flags.contains(OFlag::O_DSYNC) || own & (libc::RWF_SYNC | libc::RWF_DSYNC) != 0;
-        self.report.has_hit_a_call |= node.disk_delay > 0;
-        let length = node.disk_delay + if is_synced { self.random.i64(SYNC_TIME) } else { 0 };
-        if let Some(wait) = self.spend_time(thread, length) {
-            return Ok(wait);
-        }
-        if !self.follows_disks {
-            return Ok(Action::Pass);
-        }
-        if is_synced {
-            let count = thread.tracee.execute()?;
-            self.nodes[thread.node].disk.sync(|inode| inode == descriptor.id.1);
-            return Ok(Action::Return(count));
-        }
-        let (own_offset, count) = self.extent(thread, call)?;
-        let mut file = &descriptor.file;
-        self.follow(thread, &descriptor.path, |disk| {
-            let start = match own_offset {
-                _ if flags.contains(OFlag::O_APPEND) || own & libc::RWF_APPEND != 0 => {
-                    file.metadata()?.len()
-                }
-                Some(offset) => offset,
-                None => file.stream_position()?,
-            };
-            disk.before_write(file, start..start + count)
-        });
-        Ok(Action::Pass)
-    }
-
-    /// Returns the offset of a write or a copy, if it has its own, and the most bytes that it can change.
-    fn extent(&mut self, thread: &Thread, call: Sysno) -> nix::Result<(Option<u64>, u64)> {
-        let [a, b, _, d, e, _] = thread.arguments();
-        let (source, offset_address, length) = match call {
-            Sysno::sendfile => (b, 0, d),
-            Sysno::copy_file_range => (a, d, e),
-            _ => return Ok((offset(thread, call), Buffers::of(thread, call)?.length() as u64)),
-        };
-        let own_offset = (offset_address != 0).then(|| thread.tracee.words(offset_address));
-        // Callers often ask for far more than the source has.
-        let size = self.descriptor(thread.pid, source)?.file.metadata().map_err(errno)?.len();
-        Ok((own_offset.transpose()?.map(|[offset]| offset), length.min(size)))
-    }
-
-    /// A sync takes effect at its end, so a loss of power meanwhile loses its data. The real disk is never synced.
-    pub(super) fn sync(&mut self, thread: &mut Thread, call: Sysno) -> Answer {
-        let [first, length, flags, ..] = thread.arguments();
-        let inodes = match call {
-            Sysno::sync | Sysno::syncfs => None,
-            Sysno::msync if flags as i32 & libc::MS_SYNC == 0 || first % 4096 != 0 => {
-                return Ok(Action::Pass);
-            }
-            Sysno::msync => {
-                let all = procfs::shared_mappings(thread.pid).into_iter();
-                let hit = all.filter(|one| {
-                    first < one.addresses.end && one.addresses.start < first.saturating_add(length)
-                });
-                Some(hit.map(|one| one.file.1).collect())
-            }
-            _ => {
-                let descriptor = self.descriptor(thread.pid, first)?;
-                if descriptor.kind != Kind::File {
-                    return Ok(Action::Pass);
-                }
-                self.note_use(thread, &descriptor.path, Use::Sync);
-                Some(vec![descriptor.id.1])
-            }
-        };
-        self.report.has_hit_a_call |= self.nodes[thread.node].disk_delay > 0;
-        let length = self.nodes[thread.node].disk_delay + self.random.i64(SYNC_TIME);
-        if let Some(wait) = self.spend_time(thread, length) {
-            return Ok(wait);
-        }
-        self.nodes[thread.node]
-            .disk
-            .sync(|inode| inodes.as_ref().is_none_or(|all| all.contains(&inode)));
-        DONE
-    }
-
-    pub(super) fn map(&mut self, thread: &mut Thread) -> Answer {
-        let [_, _, access, flags, number, _] = thread.arguments();
-        if access as i32 & libc::PROT_WRITE != 0 && flags as i32 & libc::MAP_ANONYMOUS == 0 {
-            let descriptor = self.descriptor(thread.pid, number)?;
-            // A mapping can be both read and changed without a call.
-            self.note_use(thread, &descriptor.path, Use::Read);
-            self.note_use(thread, &descriptor.path, Use::Change);
-            self.follow(thread, &descriptor.path, |disk| disk.before_mapping(&descriptor.file));
-        }
-        Ok(Action::Quiet(None))
-    }
-
-    /// Names the files whose mappings only `mprotect` has made writable. That call is too frequent for a stop.
-    pub(super) fn remark_unfollowed_mappings(&mut self, node: usize) {
-        for one in self.processes_of(node).into_iter().flat_map(procfs::writable_shared_mappings) {
-            let disk = &self.nodes[node].disk;
-            if disk.has(&one.path) && one.path.exists() && !disk.follows_mapping(one.file.1) {
-                self.remark_kept(&one.path, "`mprotect` has made its mapping writable");
-            }
-        }
-    }
-
     /// Any call that can create a name. `flags` are those of `open`.
     pub(super) fn create(&mut self, thread: &mut Thread, name: Name, flags: i32) -> Answer {
         let Some(path) = resolve(thread, name) else { return Ok(Action::Quiet(None)) };
@@ -255,6 +108,7 @@ impl Machine {
                 self.truncate(thread, name, 0)
             };
         }
+        self.require_room(thread, &path)?;
         let result = thread.tracee.execute()?;
         self.follow(thread, &path, |disk| disk.note(Change::Created(path.clone())));
         if self.follows_disks && self.place(thread.node, &path) == Place::Memory {
@@ -312,11 +166,11 @@ impl Machine {
         let descriptor = self.descriptor(thread.pid, number)?;
         let changed = match second as i32 & !libc::FALLOC_FL_KEEP_SIZE {
             _ if call == Sysno::ftruncate => second..u64::MAX,
-            0 => 0..0,
+            0 => self.require_room(thread, &descriptor.path).map(|()| 0..0)?,
             libc::FALLOC_FL_PUNCH_HOLE | libc::FALLOC_FL_ZERO_RANGE => {
                 start..start.saturating_add(length)
             }
-            _ => return Err(nix::errno::Errno::EOPNOTSUPP),
+            _ => return Err(Errno::EOPNOTSUPP),
         };
         self.touch(thread, Some(&descriptor.path));
         self.change_size(thread, (&descriptor.file, &descriptor.path), changed)

@@ -3,9 +3,12 @@
 mod action;
 mod buffers;
 mod closing;
+mod connecting;
 mod file_changes;
 mod file_facts;
+mod file_writes;
 mod futexes;
+mod named_pipes;
 mod orders;
 mod polling;
 mod processes;
@@ -14,6 +17,7 @@ mod sending;
 mod signal_files;
 mod signals;
 mod sockets;
+mod syncs;
 mod time;
 
 use nix::errno::Errno;
@@ -38,6 +42,9 @@ const ABSENT: &[Sysno] = {
 impl Machine {
     pub(super) fn answer(&mut self, thread: &mut Thread) -> Answer {
         use Sysno::*;
+        if let Some(pending) = thread.progress.sync.take() {
+            return self.await_sync(thread, pending);
+        }
         // A number without a name is newer than this program, and older kernels lack it, too.
         let call = Sysno::new(thread.tracee.registers.number()).ok_or(Errno::ENOSYS)?;
         let [a, b, c, d, ..] = thread.arguments();
@@ -60,6 +67,11 @@ impl Machine {
             nanosleep | clock_nanosleep => self.sleep(thread, call),
             sched_yield => self.yield_processor(thread),
             clock_gettime | gettimeofday | time => self.read_clock(thread, call),
+            adjtimex => self.describe_clock(thread, a),
+            clock_adjtime if a as i32 == nix::libc::CLOCK_REALTIME => {
+                self.describe_clock(thread, b)
+            }
+            clock_adjtime => Err(Errno::EOPNOTSUPP),
             timerfd_create => self.create_timer(thread),
             timerfd_settime | timerfd_gettime => self.use_timer(thread, call),
             alarm | setitimer | getitimer => self.use_alarm(thread, call),
@@ -76,6 +88,7 @@ impl Machine {
             execve | execveat => Ok(Action::Exec),
             exit => self.exit(thread),
             getrusage | times | sysinfo | getcpu | sched_getaffinity => self.describe(thread, call),
+            shmctl => processes::describe_segment(thread),
             sched_setaffinity => DONE,
             // The answer for files that cannot be spliced, upon which callers read and write.
             splice | tee | vmsplice => self.deny(thread, call, Errno::EINVAL),
@@ -119,12 +132,13 @@ impl Machine {
     fn answer_about_files(&mut self, thread: &mut Thread, call: Sysno) -> Answer {
         use Sysno::*;
         let ([a, b, c, d, e, _], here) = (thread.arguments(), AT_FDCWD as u64);
+        self.has_named_pipes |= matches!(call, mknod | mknodat);
         match call {
             stat | lstat | fstat => self.stat(thread, b),
             newfstatat => self.stat(thread, c),
             statx => self.statx(thread, e),
-            statfs | fstatfs => file_facts::statfs(thread, b),
-            getdents64 => file_facts::list(thread, b),
+            statfs | fstatfs => self.statfs(thread, b),
+            getdents64 => self.list(thread, a, b),
             fcntl | ioctl if [F_SETFL, FIONBIO as i32].contains(&(b as i32)) => {
                 super::descriptors::forget_flags();
                 let changed = self.descriptor(thread.pid, a)?.id;
@@ -132,9 +146,9 @@ impl Machine {
                 Ok(Action::Quiet(None))
             }
             flock | fcntl => self.lock(thread, call),
-            open => self.create(thread, (here, a), b as i32),
+            open => self.open(thread, call, (here, a), 1),
             creat => self.create(thread, (here, a), nix::libc::O_TRUNC),
-            openat => self.create(thread, (a, b), c as i32),
+            openat => self.open(thread, call, (a, b), 2),
             mkdir | mknod => self.create(thread, (here, a), 0),
             mkdirat | mknodat => self.create(thread, (a, b), 0),
             link | symlink => self.create(thread, (here, b), 0),
@@ -155,7 +169,7 @@ impl Machine {
             fsync | fdatasync | msync | sync | syncfs => self.sync(thread, call),
             // This promises nothing about durability.
             sync_file_range => DONE,
-            // Of the others, only the cloning of files is traced.
+            // Of the others, only those are traced that clone files or tell the real time.
             ioctl => Err(Errno::EOPNOTSUPP),
             _ => Ok(Action::Refuse(format!("the system call `{}`", call.name()))),
         }

@@ -1,20 +1,24 @@
 //! Carries out the orders of the first process.
 
+use std::collections::BTreeSet;
 use std::io::{self, Seek};
 use std::os::unix::fs::FileExt;
+use std::rc::Rc;
 
 use nix::errno::Errno;
+use nix::sys::socket::{getsockopt, sockopt};
 use syscalls::Sysno;
 
 use super::action::{Action, Answer};
 use super::buffers::Buffers;
 use crate::job::{Error, Event};
+use crate::liberty::Liberty;
 use crate::linux::clocks::{MILLISECOND, Time};
 use crate::linux::descriptors::{Descriptor, Kind, errno};
 use crate::linux::machine::{Aim, Machine};
 use crate::linux::network::OUTSIDE;
+use crate::linux::outside;
 use crate::linux::threads::Thread;
-use crate::linux::{outside, procfs};
 use crate::order::{Order, STOP};
 
 impl Machine {
@@ -66,6 +70,7 @@ impl Machine {
             Order::Start { node, directory } => {
                 thread.node_of_child = Some(place(node)?);
                 self.nodes[place(node)?].disk.directory = directory;
+                self.restore_power(place(node)?);
             }
             Order::Cut { from, to, is_cut: true } => {
                 self.close_shortcuts(Descriptor::is_internet);
@@ -79,7 +84,7 @@ impl Machine {
                 self.close_shortcuts(Descriptor::is_internet);
                 self.network.delays.insert(place(node)?, length(delay_ms));
             }
-            Order::Disconnect { node } => self.disconnect(place(node)?)?,
+            Order::Disconnect { node } => self.disconnect(place(node)?),
             Order::SlowDisk { node, delay_ms } => {
                 self.close_shortcuts(|one| one.kind == Kind::File);
                 self.nodes[place(node)?].disk_delay = length(delay_ms);
@@ -90,12 +95,17 @@ impl Machine {
             Order::Clock { node, offset_ms, drift_ppm } => {
                 self.set_clocks(place(node)?, offset_ms.saturating_mul(MILLISECOND), drift_ppm);
             }
-            Order::PowerLoss { node } => {
-                self.remark_unfollowed_mappings(place(node)?);
-                self.processes_of(place(node)?).into_iter().for_each(|pid| self.kill_process(pid));
-                return Ok(self.nodes[place(node)?].reboot(self.now)?.join("\n"));
+            Order::PowerLoss { node } => return self.lose_power(place(node)?),
+            Order::Reboot { node } => {
+                self.nodes[place(node)?].disk.write_back();
+                return self.reboot(place(node)?);
             }
-            Order::Sync { node } => self.nodes[place(node)?].disk.sync(|_| true),
+            Order::Corrupt { node } => {
+                let node = &mut self.nodes[place(node)?];
+                return Ok(node.disk.damage(&mut node.random)?.unwrap_or_default());
+            }
+            Order::BreakDisk { node, error } => self.nodes[place(node)?].disk_error = error,
+            Order::Sync { node } => self.nodes[place(node)?].disk.write_back(),
             Order::Await { node, .. } if self.met_aim(place(node)?).is_some() => {
                 return Ok("met".to_owned());
             }
@@ -115,17 +125,52 @@ impl Machine {
         Ok(String::new())
     }
 
-    fn disconnect(&mut self, node: usize) -> nix::Result<()> {
-        for pid in self.processes_of(node) {
-            for number in procfs::descriptors(pid) {
-                let socket = self.descriptor(pid, number as u64)?;
-                if self.network.peer(&socket).is_some_and(|peer| peer != node && peer != OUTSIDE) {
+    /// Returns the TCP connections of a node with the other nodes, each with the node at its other end.
+    fn connections(&mut self, node: usize) -> Vec<(Rc<Descriptor>, usize)> {
+        let descriptors = self.descriptors_of(node);
+        let with_peer = |socket: Rc<Descriptor>| {
+            let peer = self.network.peer(&socket).filter(|peer| ![node, OUTSIDE].contains(peer))?;
+            Some((socket, peer))
+        };
+        descriptors.into_iter().filter_map(with_peer).collect()
+    }
+
+    fn disconnect(&mut self, node: usize) {
+        for (socket, _) in self.connections(node) {
+            self.network.discard(&socket);
+            self.report.has_hit_a_call = true;
+        }
+    }
+
+    fn lose_power(&mut self, node: usize) -> io::Result<String> {
+        self.remark_unfollowed_mappings(node);
+        if self.liberties.contains(&Liberty::SilentPeers) {
+            self.close_shortcuts(Descriptor::is_internet);
+            let sockets = self.connections(node).into_iter().map(|(socket, _)| socket).collect();
+            self.network.lose_power(node, sockets);
+        }
+        self.reboot(node)
+    }
+
+    /// Returns a line about each loss on the disk.
+    fn reboot(&mut self, node: usize) -> io::Result<String> {
+        self.processes_of(node).into_iter().for_each(|pid| self.kill_process(pid));
+        Ok(self.nodes[node].reboot(self.now)?.join("\n"))
+    }
+
+    /// A peer that has heard nothing of a loss of power learns of it by its next packet. Keepalive would send one.
+    fn restore_power(&mut self, node: usize) {
+        if !self.network.powerless.remove(&node) {
+            return;
+        }
+        let others = BTreeSet::from_iter(self.processes.values().map(|process| process.node));
+        for other in others.into_iter().filter(|other| *other != OUTSIDE) {
+            for (socket, peer) in self.connections(other) {
+                if peer == node && getsockopt(&socket.file, sockopt::KeepAlive) == Ok(true) {
                     self.network.discard(&socket);
-                    self.report.has_hit_a_call = true;
                 }
             }
         }
-        Ok(())
     }
 
     /// Also moves the deadlines of the node's waiting threads.

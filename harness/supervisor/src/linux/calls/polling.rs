@@ -8,7 +8,7 @@ use nix::sys::socket::{getsockopt, sockopt};
 use nix::sys::time::TimeValLike;
 use syscalls::Sysno;
 
-use super::action::{Action, Answer, INTERRUPTED, timeout};
+use super::action::{Action, Answer, INTERRUPTED, INTERRUPTION, timeout};
 use crate::linux::clocks::{FAR, MICROSECOND, MILLISECOND, Time, split};
 use crate::linux::descriptors::Descriptor;
 use crate::linux::machine::Machine;
@@ -36,7 +36,10 @@ impl Machine {
         };
         self.limit(thread, length);
         let mask = if call == Sysno::epoll_wait { 0 } else { mask };
-        Ok(self.await_files(thread, vec![(epoll, POLLIN)], mask)?.unwrap_or(Action::Return(0)))
+        Ok(match self.await_files(thread, vec![(epoll, POLLIN)], mask)? {
+            Some(Action::Wait(wait)) => Action::Wait(Wait { on_pause: Some(INTERRUPTION), ..wait }),
+            _ => Action::Return(0),
+        })
     }
 
     pub(super) fn poll(&mut self, thread: &mut Thread, call: Sysno) -> Answer {
@@ -155,8 +158,9 @@ impl Machine {
         }
         let moved = Some(thread.progress.bytes as i64).filter(|moved| *moved > 0);
         let on_signal = moved.map_or(OnSignal::Pass, OnSignal::Return);
-        let wait = self
-            .wait(thread, Wait { files: vec![(descriptor, event)], on_signal, ..Wait::default() });
+        let on_pause = moved.or(thread.progress.deadline.map(|_| INTERRUPTION));
+        let files = vec![(descriptor, event)];
+        let wait = self.wait(thread, Wait { files, on_signal, on_pause, ..Wait::default() });
         wait.or(moved.map(Action::Return)).ok_or(Errno::EAGAIN)
     }
 }

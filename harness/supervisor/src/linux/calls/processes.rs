@@ -8,7 +8,7 @@ use nix::unistd::Pid;
 use syscalls::Sysno;
 
 use super::action::{Action, Answer, DONE};
-use crate::linux::clocks::{Clock, MICROSECOND, MILLISECOND, SECOND, Time, split};
+use crate::linux::clocks::{Clock, EPOCH, MICROSECOND, MILLISECOND, SECOND, Time, split};
 use crate::linux::machine::Machine;
 use crate::linux::threads::Thread;
 use crate::linux::virtual_files::MEMORY;
@@ -28,6 +28,17 @@ const CHILD: u64 = 16;
 
 /// Offset of the child's times on the processor in a `siginfo_t`.
 const TIMES_OF_CHILD: u64 = 32;
+
+/// Answers `shmctl` without the real times of a segment of shared memory.
+pub(super) fn describe_segment(thread: &mut Thread) -> Answer {
+    let [_, command, address, ..] = thread.arguments();
+    let result = thread.tracee.execute()?;
+    if command as i32 == libc::IPC_STAT {
+        let times = address + offset_of!(libc::shmid_ds, shm_atime) as u64;
+        thread.tracee.write_words(times, [(EPOCH / SECOND) as u64; 3])?;
+    }
+    Ok(Action::Return(result))
+}
 
 impl Machine {
     pub(super) fn await_child(&mut self, thread: &mut Thread, call: Sysno) -> Answer {

@@ -76,7 +76,7 @@ impl Machine {
             self.note_use(thread, &descriptor.path, Use::Read);
             virtual_files::contents(descriptor, &mut self.nodes[thread.node], self.now)
         });
-        let Some(text) = virtual_contents else { return Ok(Action::Quiet(None)) };
+        let Some(text) = virtual_contents else { return self.read_disk(thread, descriptor) };
         let (mut file, own_offset) = (&descriptor.file, offset(thread, call));
         let start = own_offset.map_or_else(|| file.stream_position().map_err(errno), Ok)?;
         let rest = text.as_bytes().get(start as usize..).unwrap_or_default();
@@ -85,6 +85,18 @@ impl Machine {
             file.seek(SeekFrom::Start(start + count)).map_err(errno)?;
         }
         quietly(Ok(count as i64))
+    }
+
+    /// Only a file that need not be in the page cache can fail to be read.
+    fn read_disk(&mut self, thread: &Thread, file: &Descriptor) -> Answer {
+        let node = &self.nodes[thread.node];
+        let can_fail =
+            node.disk_error.is_some() && node.disk.has(&file.path) && !node.disk.is_dirty(file.id);
+        if can_fail && self.hits_bad_block(thread) {
+            Err(Errno::EIO)
+        } else {
+            Ok(Action::Quiet(None))
+        }
     }
 
     pub(super) fn random_bytes(&mut self, thread: &Thread, buffers: &Buffers) -> Answer {

@@ -44,13 +44,11 @@ impl Machine {
     }
 
     fn send(&mut self, thread: &mut Thread, call: Sysno, descriptor: Rc<Descriptor>) -> Answer {
-        if message_flags(thread, call) & libc::MSG_DONTWAIT != 0
-            || !descriptor.can_block(OFlag::O_RDONLY)
-        {
+        if !may_wait(thread, call, &descriptor) {
             return Ok(Action::Pass);
         }
         let buffers = Buffers::of(thread, call)?;
-        let may_be_short = matches!(call, Sysno::sendfile | Sysno::sendmmsg);
+        let may_be_short = may_be_short(call);
         if thread.progress.bytes == 0 {
             if !may_be_short && buffers.length() <= libc::PIPE_BUF && descriptor.is_ready(POLLOUT) {
                 return Ok(Action::Pass);
@@ -71,6 +69,7 @@ impl Machine {
         Ok(Action::Return(thread.progress.bytes as i64))
     }
 
+    /// Holds as many bytes as the buffer of the socket has room for.
     fn hold(
         &mut self,
         thread: &mut Thread,
@@ -79,30 +78,46 @@ impl Machine {
         link: Link,
     ) -> Answer {
         self.report.has_hit_a_call = true;
-        loop {
+        let buffers = Buffers::of(thread, call)?;
+        let wanted =
+            if call == Sysno::sendfile { thread.arguments()[3] as usize } else { buffers.length() };
+        let mut room = self.network.room(socket, link);
+        while room > 0 && thread.progress.bytes < wanted {
+            let most = room.min(CHUNK).min(wanted - thread.progress.bytes);
             let bytes = match call {
-                Sysno::sendfile => self.take_from_file(thread)?,
-                _ => Buffers::of(thread, call)?.gather(thread)?,
+                Sysno::sendfile => self.take_from_file(thread, most)?,
+                _ => buffers.gather_some(thread, most)?,
             };
-            thread.progress.bytes += bytes.len();
-            let is_all = bytes.len() < CHUNK;
-            self.network.hold(socket, link, Message::Bytes(bytes), self.now);
-            if is_all {
+            if bytes.is_empty() {
                 return sent(thread, call, thread.progress.bytes);
             }
+            thread.progress.bytes += bytes.len();
+            room -= bytes.len();
+            self.network.hold(socket, link, Message::Bytes(bytes), self.now);
+        }
+        if room == 0 {
+            self.network.show_as_full(socket, link);
+        }
+        match thread.progress.bytes {
+            done if done == wanted || done > 0 && may_be_short(call) => sent(thread, call, done),
+            _ if may_wait(thread, call, socket) => {
+                self.await_transfer(thread, Rc::clone(socket), POLLOUT)
+            }
+            0 => Err(Errno::EAGAIN),
+            done => sent(thread, call, done),
         }
     }
 
-    /// Reads the next bytes of a `sendfile`, and moves its offset.
-    fn take_from_file(&mut self, thread: &Thread) -> nix::Result<Vec<u8>> {
-        let [_, source, offset, count, ..] = thread.arguments();
+    /// Reads at most so many further bytes of a `sendfile`, and moves its offset.
+    fn take_from_file(&mut self, thread: &Thread, most: usize) -> nix::Result<Vec<u8>> {
+        let [_, source, offset, ..] = thread.arguments();
         let mut file = &self.descriptor(thread.pid, source)?.file;
         let [start] = if offset == 0 {
             [file.stream_position().map_err(errno)?]
         } else {
             thread.tracee.words(offset)?
         };
-        let mut bytes = vec![0; CHUNK.min(count as usize - thread.progress.bytes)];
+        let mut bytes = vec![0; most];
         let count = file.read_at(&mut bytes, start).map_err(errno)?;
         bytes.truncate(count);
         if offset == 0 {
@@ -134,17 +149,27 @@ impl Machine {
             return Ok(Action::Pass);
         };
         let (link, count) = ((thread.node, self.network.owner(Kind::Udp, to)), bytes.len());
-        match (self.network.cuts.contains(&link), self.network.delay(link), call) {
+        match (self.network.is_cut(link), self.network.delay(link), call) {
             (true, ..) => {}
             (_, 0, Sysno::sendmmsg) => {
                 return thread.tracee.execute_as(call, &[number, header, 1]).map(Action::Return);
             }
             (_, 0, _) => return Ok(Action::Pass),
+            _ if self.network.room(socket, link) == 0 => {}
             _ => self.network.hold(socket, link, Message::Datagram(bytes, to), self.now),
         }
         self.report.has_hit_a_call = true;
         sent(thread, call, count)
     }
+}
+
+fn may_wait(thread: &Thread, call: Sysno, descriptor: &Descriptor) -> bool {
+    message_flags(thread, call) & libc::MSG_DONTWAIT == 0 && descriptor.can_block(OFlag::O_RDONLY)
+}
+
+/// Whether a call returns once it has sent anything, even if it could wait for more room.
+fn may_be_short(call: Sysno) -> bool {
+    matches!(call, Sysno::sendfile | Sysno::sendmmsg)
 }
 
 fn sent(thread: &Thread, call: Sysno, count: usize) -> Answer {

@@ -5,10 +5,10 @@ use nix::libc::{SIG_IGN, SIGCONT, SIGKILL, SIGSTOP};
 use nix::unistd::{Pid, getpgid};
 use syscalls::Sysno;
 
-use super::action::{Action, Answer, DONE, timeout};
+use super::action::{Action, Answer, DONE, INTERRUPTION, timeout};
 use crate::linux::machine::Machine;
 use crate::linux::procfs::{self, bit};
-use crate::linux::threads::Thread;
+use crate::linux::threads::{Next, Thread};
 use crate::linux::waiting::{OnSignal, Wait};
 
 impl Machine {
@@ -25,10 +25,12 @@ impl Machine {
         });
         let hit = Vec::from_iter(hit.map(|(pid, _)| *pid));
         for &pid in &hit {
-            let paused = &mut self.process(pid)?.paused;
             match signal {
-                SIGSTOP => drop(paused.get_or_insert_default()),
-                SIGCONT => paused.take().into_iter().for_each(|held| self.ready.extend(held)),
+                SIGSTOP => self.pause(pid)?,
+                SIGCONT => {
+                    let held = self.process(pid)?.paused.take();
+                    self.ready.extend(held.into_iter().flatten());
+                }
                 _ => {}
             }
             self.signalled.push((pid, None));
@@ -38,6 +40,19 @@ impl Machine {
         } else {
             thread.tracee.execute().map(Action::Return)
         }
+    }
+
+    /// Stops a process, and ends those of its calls that a stop interrupts.
+    fn pause(&mut self, pid: Pid) -> nix::Result<()> {
+        let process = self.process(pid)?;
+        process.paused.get_or_insert_default();
+        for tid in process.threads.clone() {
+            if let Some(result) = self.waiting.of(tid).and_then(|wait| wait.on_pause) {
+                self.threads.entry(tid).and_modify(|thread| thread.next = Next::Return(result));
+                self.wake(tid);
+            }
+        }
+        Ok(())
     }
 
     pub(super) fn send_signal_by_descriptor(&mut self, thread: &mut Thread) -> Answer {
@@ -70,6 +85,7 @@ impl Machine {
             wait.mask = Some(thread.tracee.words::<1>(set)?[0]);
         } else if call == Sysno::rt_sigtimedwait {
             [wait.wanted] = thread.tracee.words(set)?;
+            wait.on_pause = Some(INTERRUPTION);
             self.limit(thread, timeout(thread, length, 1)?);
         }
         if wait.is_ended_by(&procfs::signals(thread.tracee.tid)) {

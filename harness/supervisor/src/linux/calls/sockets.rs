@@ -9,18 +9,19 @@ use nix::sys::socket::Shutdown;
 use syscalls::Sysno;
 
 use super::action::{Action, Answer, DONE};
-use crate::linux::descriptors::{Descriptor, Kind};
+use super::connecting::take_error;
 use crate::linux::loopback::BACKLOG;
 use crate::linux::machine::Machine;
 use crate::linux::network::{Message, OUTSIDE};
 use crate::linux::threads::Thread;
 
-/// Options of TCP that would start a timer of the kernel.
-const TIMED_OPTIONS: [i32; 6] = [
+/// Options of TCP that would start a timer of the kernel, or that the supervisor uses itself.
+const IGNORED_OPTIONS: [i32; 7] = [
     libc::TCP_CONGESTION,
     libc::TCP_CORK,
     libc::TCP_DEFER_ACCEPT,
     libc::TCP_FASTOPEN_CONNECT,
+    libc::TCP_NOTSENT_LOWAT,
     libc::TCP_QUICKACK,
     libc::TCP_USER_TIMEOUT,
 ];
@@ -44,10 +45,15 @@ impl Machine {
             // At this level, only options for time stamps are traced.
             (Sysno::setsockopt, libc::SOL_SOCKET) => Err(Errno::ENOPROTOOPT),
             _ if !socket.is_internet() => Ok(Action::Pass),
-            (Sysno::setsockopt, libc::IPPROTO_TCP) if TIMED_OPTIONS.contains(&(third as i32)) => {
+            (Sysno::setsockopt, libc::IPPROTO_TCP) if IGNORED_OPTIONS.contains(&(third as i32)) => {
                 DONE
             }
-            (Sysno::getsockopt, libc::IPPROTO_TCP) => without_measurements(thread),
+            (Sysno::getsockopt, libc::IPPROTO_TCP) if third as i32 == libc::TCP_INFO => {
+                without_measurements(thread)
+            }
+            (Sysno::getsockopt, libc::SOL_SOCKET) if third as i32 == libc::SO_ERROR => {
+                take_error(thread, &socket)
+            }
             (Sysno::bind, _) => {
                 match address(thread, second, third) {
                     Some(own) if own.port() == 0 => self.network.bind_anywhere(&socket, own)?,
@@ -56,7 +62,7 @@ impl Machine {
                 self.network.claim(&socket, thread.node).and(DONE)
             }
             (Sysno::connect, _) => match address(thread, second, third) {
-                Some(to) => self.connect(thread, &socket, to),
+                Some(to) => self.connect(thread, socket, to),
                 None => Ok(Action::Pass),
             },
             (Sysno::shutdown, how @ (libc::SHUT_WR | libc::SHUT_RDWR)) => {
@@ -71,20 +77,6 @@ impl Machine {
             }
             _ => Ok(Action::Pass),
         }
-    }
-
-    fn connect(&mut self, thread: &Thread, socket: &Descriptor, to: SocketAddr) -> Answer {
-        if socket.kind == Kind::Tcp {
-            let (own, other) = (thread.node, self.network.owner(Kind::Tcp, to));
-            if self.network.cuts.contains(&(own, other))
-                || self.network.cuts.contains(&(other, own))
-            {
-                self.report.has_hit_a_call = true;
-                return Err(Errno::EHOSTUNREACH);
-            }
-            socket.peer.set(Some(other));
-        }
-        self.network.claim(socket, thread.node).map(|()| Action::Pass)
     }
 }
 

@@ -1,7 +1,9 @@
 //! Sleeps, readings of clocks, and timers.
 
+use std::mem::offset_of;
+
 use nix::errno::Errno;
-use nix::libc;
+use nix::libc::{self, timex};
 use syscalls::Sysno;
 
 use super::action::{Action, Answer, DONE, INTERRUPTED};
@@ -21,6 +23,12 @@ const SLACK: Time = 50 * MICROSECOND;
 
 /// Longest time that passes at once for a thread that yields or reads the clock in a loop.
 const LONGEST_BACKOFF: Time = 2 * MILLISECOND;
+
+/// The error that NTP states for a right clock, in microseconds. It is usual for a server in the same data centre.
+const USUAL_ERROR: u64 = 1_000;
+
+/// The error that Linux states for a clock that is not synchronised, in microseconds.
+const LARGEST_ERROR: u64 = 16_000_000;
 
 impl Machine {
     pub(super) fn sleep(&mut self, thread: &mut Thread, call: Sysno) -> Answer {
@@ -87,6 +95,36 @@ impl Machine {
                 tracee.write_words(second, split(reading, 1)).and(DONE)
             }
         }
+    }
+
+    /// Answers `adjtimex`. As on Linux, a clock that has been set does not count as synchronised.
+    pub(super) fn describe_clock(&self, thread: &Thread, address: u64) -> Answer {
+        let modes = thread.tracee.int(address)?;
+        if modes != 0 && modes != libc::ADJ_OFFSET_SS_READ {
+            return Err(Errno::EPERM);
+        }
+        let clocks = self.clocks(thread);
+        let (state, status, error) = match clocks.is_right() {
+            true => (libc::TIME_OK, libc::STA_PLL, USUAL_ERROR),
+            false => (libc::TIME_ERROR, libc::STA_UNSYNC, LARGEST_ERROR),
+        };
+        let [seconds, rest] = split(clocks.read(Clock::Wall, self.now), MICROSECOND);
+        let mut words = [0; size_of::<timex>() / 8];
+        for (offset, value) in [
+            (offset_of!(timex, modes), modes.into()),
+            (offset_of!(timex, maxerror), error),
+            (offset_of!(timex, esterror), error),
+            (offset_of!(timex, status), status as u64),
+            (offset_of!(timex, precision), 1),
+            // 500 ppm and 100 ticks a second are constants of Linux.
+            (offset_of!(timex, tolerance), 500 << 16),
+            (offset_of!(timex, tick), 10_000),
+            (offset_of!(timex, time.tv_sec), seconds),
+            (offset_of!(timex, time.tv_usec), rest),
+        ] {
+            words[offset / 8] = value;
+        }
+        thread.tracee.write_words(address, words).map(|()| Action::Return(state.into()))
     }
 
     pub(super) fn create_timer(&mut self, thread: &mut Thread) -> Answer {

@@ -8,12 +8,12 @@ use std::path::{Path, PathBuf};
 use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
 
-use super::places::DISKS;
-use super::procfs::FileId;
 use crate::job::OWN_FOLDER;
+use crate::linux::places::DISKS;
+use crate::linux::procfs::FileId;
 
 /// The hidden name of a removed entry. Dropping it makes the removal final.
-pub(super) struct Removed {
+pub(in crate::linux) struct Removed {
     hidden: PathBuf,
     pub id: FileId,
     /// Bytes that it takes on the real disk.

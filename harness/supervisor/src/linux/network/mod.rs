@@ -1,17 +1,25 @@
-//! Which node has which address, and the messages that faults hold back. These are later sent through their own socket.
+//! Which node has which address, and what the faults of links do to the traffic between nodes.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+mod attempts;
+mod queue;
+
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::ops::Range;
 use std::os::fd::AsRawFd;
 use std::rc::Rc;
 
 use nix::errno::Errno;
-use nix::sys::socket::{self, MsgFlags, Shutdown, SockaddrStorage};
+use nix::libc;
+use nix::sys::socket::{self, SockaddrStorage, getsockopt, sockopt};
 use rustc_hash::FxHashMap;
 
+use self::attempts::Attempts;
+pub(super) use self::queue::Message;
+use self::queue::Queue;
 use super::clocks::Time;
 use super::descriptors::{Descriptor, Kind};
+use super::loopback::{BUFFER, set_writable};
 use super::raw;
 
 /// The node of the first process and of clients. No fault cuts its links.
@@ -20,38 +28,12 @@ pub(super) const OUTSIDE: usize = 0;
 /// The kernel would choose among these at random.
 const EPHEMERAL_PORTS: Range<u16> = 32_768..61_000;
 
-/// Number of held bytes at which a connection is reset, as by a timeout, and datagrams are dropped.
-const MOST_HELD: usize = 64 << 20;
+/// Bytes that a connection takes across a cut, unless it has set `SO_SNDBUF`. Linux begins with a buffer of about this
+/// size, and enlarges it only while acknowledgements arrive.
+const FIRST_BUFFER: usize = 64 << 10;
 
 /// From one node to another.
 pub(super) type Link = (usize, usize);
-
-/// What a socket has sent while a fault holds its link.
-pub(super) enum Message {
-    Bytes(Vec<u8>),
-    Datagram(Vec<u8>, SocketAddr),
-    Shutdown(Shutdown),
-    /// Only keeps the socket open until it is delivered.
-    Close,
-}
-
-impl Message {
-    fn size(&self) -> usize {
-        size_of::<Message>()
-            + match self {
-                Message::Bytes(bytes) | Message::Datagram(bytes, _) => bytes.len(),
-                Message::Shutdown(_) | Message::Close => 0,
-            }
-    }
-}
-
-/// The held messages of one socket on one link, each with the time at which it is due.
-struct Queue {
-    socket: Rc<Descriptor>,
-    link: Link,
-    messages: VecDeque<(Time, Message)>,
-    size: usize,
-}
 
 /// The owners of addresses, the faults of links, and the messages that these faults hold.
 #[derive(Default)]
@@ -61,6 +43,9 @@ pub(super) struct Network {
     ports_tried: usize,
     pub cuts: BTreeSet<Link>,
     pub delays: BTreeMap<usize, Time>,
+    /// The nodes that have lost power without a word, and have not been started again.
+    pub powerless: BTreeSet<usize>,
+    pub attempts: Attempts,
     queues: Vec<Queue>,
 }
 
@@ -90,6 +75,9 @@ impl Network {
         if own()?.port() == 0 {
             self.bind_anywhere(socket, own()?)?;
         }
+        if socket.kind == Kind::Tcp {
+            set_writable(socket, true);
+        }
         let address = own()?;
         let ip = Some(address.ip().to_canonical()).filter(|ip| !ip.is_unspecified());
         if ip.is_none() {
@@ -113,7 +101,20 @@ impl Network {
     }
 
     pub fn is_healthy(&self) -> bool {
-        self.cuts.is_empty() && self.delays.is_empty() && self.queues.is_empty()
+        self.cuts.is_empty()
+            && self.powerless.is_empty()
+            && self.delays.is_empty()
+            && self.queues.is_empty()
+    }
+
+    /// Whether nothing arrives on a link.
+    pub fn is_cut(&self, link @ (from, to): Link) -> bool {
+        self.cuts.contains(&link) || from != OUTSIDE && self.powerless.contains(&to)
+    }
+
+    /// A new connection needs both directions.
+    pub fn blocks_connections(&self, (from, to): Link) -> bool {
+        self.is_cut((from, to)) || self.is_cut((to, from))
     }
 
     pub fn delay(&self, (from, to): Link) -> Time {
@@ -131,26 +132,52 @@ impl Network {
             return None;
         }
         let link = (node, self.peer(socket)?);
-        (self.cuts.contains(&link) || self.delay(link) > 0 || self.holds(socket)).then_some(link)
+        (self.is_cut(link) || self.delay(link) > 0 || self.holds(socket)).then_some(link)
+    }
+
+    /// Returns the number of bytes that a socket can still send on a faulty link.
+    pub fn room(&self, socket: &Descriptor, link: Link) -> usize {
+        // The kernel doubles the size that a program sets, and keeps the second half for its own data.
+        let size = match getsockopt(&socket.file, sockopt::SndBuf).unwrap_or(BUFFER) {
+            BUFFER if self.is_cut(link) => FIRST_BUFFER,
+            BUFFER => BUFFER,
+            doubled => doubled / 2,
+        };
+        let own = self.queues.iter().filter(|queue| queue.socket.id == socket.id);
+        size.saturating_sub(own.map(|queue| queue.size).sum())
     }
 
     pub fn hold(&mut self, socket: &Rc<Descriptor>, link: Link, message: Message, now: Time) {
+        let due = now + self.delay(link);
+        self.queue(socket, link).push(message, due);
+    }
+
+    /// Lets a socket show that it has no room, until some of its held bytes are sent.
+    pub fn show_as_full(&mut self, socket: &Rc<Descriptor>, link: Link) {
+        self.queue(socket, link).set_full(true);
+    }
+
+    fn queue(&mut self, socket: &Rc<Descriptor>, link: Link) -> &mut Queue {
         let known =
             self.queues.iter().position(|one| one.socket.id == socket.id && one.link == link);
-        let (place, due) = (known.unwrap_or(self.queues.len()), now + self.delay(link));
+        let place = known.unwrap_or(self.queues.len());
         if known.is_none() {
-            self.queues.push(Queue {
-                socket: Rc::clone(socket),
-                link,
-                messages: VecDeque::new(),
-                size: 0,
-            });
+            self.queues.push(Queue::new(socket, link));
         }
-        let queue = &mut self.queues[place];
-        queue.size += message.size();
-        queue.messages.push_back((due, message));
-        if queue.size > MOST_HELD {
-            self.discard(socket);
+        &mut self.queues[place]
+    }
+
+    /// Lets a node that is about to be killed vanish without a word. `sockets` has its connections with other nodes.
+    pub fn lose_power(&mut self, node: usize, mut sockets: Vec<Rc<Descriptor>>) {
+        self.powerless.insert(node);
+        let held = self.queues.extract_if(.., |queue| queue.link.0 == node);
+        sockets.extend(held.map(|queue| Rc::clone(&queue.socket)));
+        for socket in sockets {
+            // Behind unread bytes, the peer may wait for room, and would ask for it again in real time.
+            if !socket.is_ready(libc::POLLIN) {
+                // In repair mode, `close` sends nothing. The next packet of the peer is then answered by a reset.
+                let _ = raw::set_tcp_option(&socket.file, libc::TCP_REPAIR, 1);
+            }
         }
     }
 
@@ -164,38 +191,17 @@ impl Network {
 
     /// Sends what is due. Returns when more will be, apart from what waits for the end of a cut or for its receiver.
     pub fn deliver(&mut self, now: Time) -> Option<Time> {
-        let open = self.queues.iter_mut().filter(|queue| !self.cuts.contains(&queue.link));
-        let next = open.filter_map(|queue| queue.deliver(now)).min();
-        self.queues.retain(|queue| !queue.messages.is_empty());
-        next
-    }
-}
-
-impl Queue {
-    fn deliver(&mut self, now: Time) -> Option<Time> {
-        let (number, flags) =
-            (self.socket.file.as_raw_fd(), MsgFlags::MSG_DONTWAIT | MsgFlags::MSG_NOSIGNAL);
-        loop {
-            match self.messages.front_mut()? {
-                (due, _) if *due > now => return Some(*due),
-                // A send on a broken connection would take away the error that its owner has to see.
-                (_, Message::Bytes(_)) if self.socket.is_ready(0) => {}
-                (_, Message::Bytes(bytes)) => match socket::send(number, bytes, flags) {
-                    Err(Errno::EAGAIN) => return None,
-                    Ok(count) if count < bytes.len() => {
-                        self.size -= bytes.drain(..count).len();
-                        return None;
-                    }
-                    _ => {}
-                },
-                (_, Message::Datagram(bytes, to)) => {
-                    let _ = socket::sendto(number, bytes, &SockaddrStorage::from(*to), flags);
-                }
-                (_, Message::Shutdown(how)) => drop(socket::shutdown(number, *how)),
-                (_, Message::Close) => {}
-            }
-            self.size -= self.messages.pop_front()?.1.size();
+        if self.queues.is_empty() && self.attempts.all.is_empty() {
+            return None;
         }
+        let (mut queues, mut attempts) =
+            (std::mem::take(&mut self.queues), std::mem::take(&mut self.attempts));
+        let open = queues.iter_mut().filter(|queue| !self.is_cut(queue.link));
+        let next = open.filter_map(|queue| queue.deliver(now)).min();
+        let timeout = attempts.advance(now, |link| self.blocks_connections(link));
+        queues.retain(|queue| !queue.is_empty());
+        (self.queues, self.attempts) = (queues, attempts);
+        next.into_iter().chain(timeout).min()
     }
 }
 
