@@ -2,16 +2,14 @@
 
 package main
 
-const knownVersion = "go1.26"
-
 // In a new text, @ stands for the old one. Except for the keys of hashes, nothing changes until the kit has given a
-// seed, so that other tests keep their randomness.
-var edits = []struct{ file, old, new string }{
+// seed, so that other tests keep their randomness. Code that has moved between releases of Go names each of its files.
+var edits = []struct{ files, old, new string }{
 	{"runtime/rand.go", "var readRandomFailed", seeding + "@"},
 
 	// Maps get one value in each step, so that caches which are filled only once do not shift the stream.
 	{"runtime/rand.go", "func rand() uint64 {", "@ if isSeeded() { return bubbleSeed }"},
-	{"runtime/alg.go", "bootstrapRand()", "uint64(i+1) * 0x9e3779b97f4a7c15"},
+	{"runtime/alg.go internal/runtime/maps/runtime_alg.go", "bootstrapRand()", "uint64(i+1) * 0x9e3779b97f4a7c15"},
 
 	// Ties of select and of timers.
 	{"runtime/select.go", "cheaprandn(uint32(norder + 1))", "uint32(bubbleRand() % uint64(norder+1))"},

@@ -9,10 +9,12 @@
 package main
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"hash/crc32"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -64,25 +66,26 @@ func checkRoot(root, modules string) error {
 		"  cp -R %q ~/go-toolchain && chmod -R u+w ~/go-toolchain && export PATH=~/go-toolchain/bin:$PATH", root)
 }
 
-// patch returns the new texts by the paths of the originals.
+// patch returns the new texts by the paths of the originals. It takes any release of Go that has all the old texts.
 func patch(version, root string) (map[string]string, error) {
-	if !strings.HasPrefix(version, knownVersion+".") {
-		return nil, fmt.Errorf("only %s is known, and this is %s; the kit also works without the overlay", knownVersion, version)
-	}
 	texts := map[string]string{}
 	for _, edit := range edits {
-		path := filepath.Join(root, "src", edit.file)
-		if texts[path] == "" {
-			text, err := os.ReadFile(path)
-			if err != nil {
+		fits := false
+		for file := range strings.FieldsSeq(edit.files) {
+			path := filepath.Join(root, "src", file)
+			original, err := os.ReadFile(path)
+			if err != nil && !errors.Is(err, fs.ErrNotExist) {
 				return nil, err
 			}
-			texts[path] = string(text)
+			if text := cmp.Or(texts[path], string(original)); strings.Contains(text, edit.old) {
+				texts[path] = strings.ReplaceAll(text, edit.old, strings.ReplaceAll(edit.new, "@", edit.old))
+				fits = true
+			}
 		}
-		if !strings.Contains(texts[path], edit.old) {
-			return nil, fmt.Errorf("this %s is not known: %s lacks `%s`", version, edit.file, edit.old)
+		if !fits {
+			return nil, fmt.Errorf("the overlay does not fit %s, which lacks `%s` in %s; the kit also works without it",
+				version, edit.old, edit.files)
 		}
-		texts[path] = strings.ReplaceAll(texts[path], edit.old, strings.ReplaceAll(edit.new, "@", edit.old))
 	}
 	return texts, nil
 }

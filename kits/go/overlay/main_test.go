@@ -25,9 +25,9 @@ func TestEditsFitThisGo(t *testing.T) {
 	}
 }
 
-func TestUnknownVersionsAreRefused(t *testing.T) {
-	for _, version := range []string{"go1.25.1", "go1.27.0", "go1.260.0", "devel"} {
-		if _, err := patch(version, build.Default.GOROOT); err == nil || !strings.Contains(err.Error(), version) {
+func TestTheSourcesDecideAndNotTheVersion(t *testing.T) {
+	for _, version := range []string{"go1.25.1", "go1.27.0", "devel"} {
+		if _, err := patch(version, build.Default.GOROOT); err != nil {
 			t.Errorf("%s: %v", version, err)
 		}
 	}
@@ -35,14 +35,14 @@ func TestUnknownVersionsAreRefused(t *testing.T) {
 
 func TestUnknownSourcesAreRefused(t *testing.T) {
 	root := t.TempDir()
-	path := filepath.Join(root, "src", edits[0].file)
+	path := filepath.Join(root, "src", edits[0].files)
 	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.WriteFile(path, []byte("package runtime"), 0o644); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := patch(knownVersion+".99", root); err == nil || !strings.Contains(err.Error(), "lacks") {
+	if _, err := patch("go1.99", root); err == nil || !strings.Contains(err.Error(), "go1.99, which lacks") {
 		t.Error(err)
 	}
 }
