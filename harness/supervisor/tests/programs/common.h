@@ -97,10 +97,15 @@ void order(const char *format, ...) {
     close(control);
 }
 
+// A moment on the monotonic clock. Each node has another clock, so `start` converts it.
+long began;
+
 int start(int node, void (*run)(void)) {
+    long age = now() - began;
     order("{\"start\":{\"node\":%d,\"directory\":\"/tmp/quorate-run/data\"}}", node);
     int child = fork();
     if (child) return child;
+    began = now() - age;
     run();
     _exit(0);
 }

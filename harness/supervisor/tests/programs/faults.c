@@ -3,7 +3,6 @@
 
 #include <sys/timex.h>
 
-static long began;
 static int kind = SOCK_STREAM, arrival;
 static char text[16];
 
