@@ -1,6 +1,6 @@
 """Searches tiny stores, each with one mistake or none, and prints the results behind docs/benchmarks.md.
 
-Needs a C compiler, and `quorate` on the PATH or in QUORATE_PROGRAM.
+Needs a C compiler, Debian's postgresql and python3-psycopg, and `quorate` on the PATH or in QUORATE_PROGRAM.
 Fails unless a search finds nine mistakes of ten. With --correct, fails if a store without a mistake has a finding.
 """
 
@@ -17,6 +17,7 @@ from typing import Any, NamedTuple
 HERE = Path(__file__).resolve().parent
 REQUIRED_PERCENT = 90
 LOSSES_OF_POWER = 500
+DATABASES = {"sqlite", "postgres"}
 
 
 class Case(NamedTuple):
@@ -42,7 +43,7 @@ def main() -> bool:
     if not cases:
         sys.exit(f"no mistake matches {' or '.join(options.filters)}")
     with tempfile.TemporaryDirectory() as folder:
-        for store in {case.store for case in cases}:
+        for store in {case.store for case in cases} - DATABASES:
             subprocess.run(["cc", "-O1", "-w", "-pthread", "-o", store, HERE / f"{store}.c"], cwd=folder, check=True)
         return (check_twins if options.correct else find_mistakes)(cases, folder, f"--seed={options.seed}")
 
@@ -76,7 +77,8 @@ def check_twins(cases: list[Case], folder: str, seed: str) -> bool:
 
 def search(case: Case, folder: str, seed: str) -> dict[str, Any]:
     program = os.environ.get("QUORATE_PROGRAM", "quorate")
-    node = f"{folder}/{case.store} {case.mistake}"
+    start = f"/usr/bin/python3 '{HERE}/sql.py' " if case.store in DATABASES else f"{folder}/"
+    node = f"{start}{case.store} {case.mistake}"
     command = [program, "record", "redis", "--search", f"--nodes={case.nodes}", "--node-command", node, seed]
     command += ["--faults", case.faults] if case.faults else []
     with tempfile.TemporaryDirectory() as out:
