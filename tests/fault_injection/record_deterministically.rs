@@ -218,25 +218,44 @@ fn nothing_outlives_the_recorder() {
     }
 }
 
+/// Returns the error of a recording without user namespaces, after a script has changed what the machine shows.
+fn error_without_namespaces(script: &str) -> String {
+    let folder = tempfile::tempdir().unwrap();
+    // The limit and all mounts hold only within the namespaces that `unshare` creates.
+    let script = format!(
+        "echo 0 > /proc/sys/user/max_user_namespaces; unset GITHUB_ACTIONS; {script}
+        exec \"$0\" record command --deterministic --node-command true -- true"
+    );
+    let mut unshare = Command::new("unshare");
+    unshare.args(["-Urm", "sh", "-ec", &script]).arg(quorate()).current_dir(&folder);
+    let output = unshare.output().unwrap();
+    assert_eq!(output.status.code(), Some(2), "{output:?}");
+    assert_eq!(std::fs::read_dir(&folder).unwrap().count(), 0);
+    String::from_utf8_lossy(&output.stderr).split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
 #[test]
 #[ignore = "needs user namespaces"]
-fn a_machine_without_namespaces_gets_the_cause_and_the_cure() {
-    let folder = tempfile::tempdir().unwrap();
-    // The limit holds only within the namespace that `unshare` creates.
-    let script = "echo 0 > /proc/sys/user/max_user_namespaces && \
-                  exec \"$0\" record command --deterministic --node-command true -- true";
-    let output = Command::new("unshare")
-        .args(["-Ur", "sh", "-c", script])
-        .arg(quorate())
-        .current_dir(&folder)
-        .output()
-        .unwrap();
-    assert_eq!(output.status.code(), Some(2));
-    assert!(
-        String::from_utf8_lossy(&output.stderr).contains("raise the sysctl user.max_user"),
-        "{output:?}"
-    );
-    assert_eq!(std::fs::read_dir(&folder).unwrap().count(), 0);
+fn a_machine_without_namespaces_gets_the_cause_and_its_own_cure() {
+    assert!(error_without_namespaces("").contains("raise the sysctl user.max_user"));
+    let plain = "mount -t tmpfs none /proc/sys; mount -t tmpfs none /run; mkdir /proc/sys/kernel";
+    let ubuntu = "echo 1 > /proc/sys/kernel/apparmor_restrict_unprivileged_userns";
+    let (container, github) = ("touch /run/.containerenv", "export GITHUB_ACTIONS=true");
+    let cures = ["seccomp=unconfined", "SYS_ADMIN", "sysctl -w", "apparmor_parser"];
+    for (machine, expected) in [
+        (&[plain, ubuntu][..], &cures[3..]),
+        (&[plain, ubuntu, github], &cures[2..3]),
+        (&[plain, container], &cures[..1]),
+        (&[plain, container, ubuntu], &cures[..3]),
+        (&[plain, container, ubuntu, github], &cures[..2]),
+    ] {
+        // Docker's own mark cannot be hidden.
+        if machine.contains(&container) || !Path::new("/.dockerenv").exists() {
+            let error = error_without_namespaces(&machine.join("; "));
+            let named = Vec::from_iter(cures.into_iter().filter(|cure| error.contains(cure)));
+            assert_eq!(named, expected, "{error}");
+        }
+    }
 }
 
 #[test]
@@ -251,7 +270,7 @@ fn impossible_recordings_are_refused() {
         assert_error((code, report), words);
     }
     for (fault, seconds) in
-        [("stall", "20"), ("clock", "20"), ("disconnect", "20"), ("power-loss", "1")]
+        [("stall", "20"), ("clock", "20"), ("disconnect", "20"), ("disk-error", "20"), ("power-loss", "1")]
     {
         let (code, report, _) = record(&["redis", "--faults", fault, "--seconds", seconds]);
         assert_error((code, report), "needs --deterministic");

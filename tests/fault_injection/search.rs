@@ -254,6 +254,8 @@ fn impossible_searches_are_refused() {
         ("etcd --keep-going", "--search"),
         ("etcd --alarm oops", "need --validate or --search"),
         ("etcd --search --without power-los:all", "did you mean `power-loss`"),
+        ("etcd --search --without zero-tails", "did you mean `zero-tail`"),
+        ("etcd --search --without kill --network chained", "which fix the faults"),
         ("etcd --search --env TOKEN=value", "only the name of a variable"),
         ("etcd --search --env QUORATE_ABSENT", "which is not set"),
         ("etcd --join-command true", "needs --node-command"),
