@@ -114,7 +114,12 @@ fn correct_servers_pass_a_default_search_that_has_had_all_faults() {
     let report = workshop.assert_passes("./kv lease-ok", "--runs 4");
     let gaps = report["outcome"]["not_checked"].to_string();
     // The two networks need five nodes.
-    assert!(gaps.contains("no run had: wipe, corrupt, disk-error, quorum-loss and constrained-election\""), "{gaps}");
+    assert!(
+        gaps.contains(
+            "no run had: wipe, corrupt, disk-error, quorum-loss and constrained-election\""
+        ),
+        "{gaps}"
+    );
     workshop.assert_passes("./kv rename-ok", "--runs 1");
     workshop.assert_passes("./store copies", "--runs 1 --nodes 1 --seconds 5");
 }

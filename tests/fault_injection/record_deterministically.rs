@@ -269,9 +269,13 @@ fn impossible_recordings_are_refused() {
         let (code, report, _) = seeded(options, &[]);
         assert_error((code, report), words);
     }
-    for (fault, seconds) in
-        [("stall", "20"), ("clock", "20"), ("disconnect", "20"), ("disk-error", "20"), ("power-loss", "1")]
-    {
+    for (fault, seconds) in [
+        ("stall", "20"),
+        ("clock", "20"),
+        ("disconnect", "20"),
+        ("disk-error", "20"),
+        ("power-loss", "1"),
+    ] {
         let (code, report, _) = record(&["redis", "--faults", fault, "--seconds", seconds]);
         assert_error((code, report), "needs --deterministic");
     }

@@ -97,6 +97,8 @@ pub enum CallKind {
     Call,
     /// A write or a sync on the node's disk.
     Disk,
+    /// A sync on that disk, or a write that includes one.
+    Sync,
     /// A write to another file.
     Log,
     /// A write to a TCP connection with this node, or any datagram.

@@ -9,7 +9,7 @@ use super::fault_injection::FaultInjector;
 use crate::fault_kinds::Aim;
 use crate::streams;
 use crate::workload::{of_any_magnitude, stream};
-use crate::{PlannedFault, Target};
+use crate::{Fault, PlannedFault, Target};
 
 /// A fault waits for its moment for half of its length, and at least for this time.
 const LEAST_PATIENCE_MS: u64 = 1000;
@@ -101,11 +101,13 @@ impl FaultInjector<'_> {
             .then_some(())
         };
         let patience = LEAST_PATIENCE_MS.max(step.for_ms / 2);
+        // A loss of power has most to lose and to tear when a sync is due.
+        let disk = [if step.fault == Fault::PowerLoss { CallKind::Sync } else { CallKind::Disk }];
         // The limits of calls grow with how frequent such calls are, so that a fault can fall anywhere in a burst.
         match step.aim? {
             Aim::Busy => await_up_to(200, &[CallKind::Call], patience).map(|()| "was busy"),
             Aim::Unsynced => {
-                await_up_to(20, &[CallKind::Disk], patience)?;
+                await_up_to(20, &disk, patience).or_else(|| await_up_to(1, &disk, patience))?;
                 // The beginning of the fault gives the disk its speed again.
                 self.output.environment.order(&Order::SlowDisk { node, delay_ms: LONGEST_HANG_MS });
                 std::thread::sleep(Duration::from_millis(of_any_magnitude(
@@ -130,7 +132,7 @@ impl FaultInjector<'_> {
                 Some("seemed to take part in an election")
             }
             Aim::Recovery => {
-                await_up_to(30, &[CallKind::Disk], patience)?;
+                await_up_to(30, &disk, patience)?;
                 Some(if self.last_healed.contains(&node) {
                     "was recovering"
                 } else {

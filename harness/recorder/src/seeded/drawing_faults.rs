@@ -29,6 +29,8 @@ const LAST_PERCENT: u64 = 85;
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum Family {
     Kill,
+    /// Apart from kills, because only a kill leaves unsynced data that a node can take for durable.
+    PowerLoss,
     Network,
     Pause,
     SlowDisk,
@@ -42,7 +44,7 @@ impl Family {
         match self {
             Family::Kill => 4,
             Family::Network | Family::Compaction => 3,
-            Family::Pause | Family::SlowDisk => 2,
+            Family::PowerLoss | Family::Pause | Family::SlowDisk => 2,
             Family::Other => 1,
         }
     }
@@ -50,6 +52,7 @@ impl Family {
 
 fn family(fault: Fault) -> Family {
     match fault {
+        Fault::PowerLoss => Family::PowerLoss,
         _ if fault.is_kill() => Family::Kill,
         _ if fault.is_of_network() => Family::Network,
         Fault::Pause | Fault::Stall => Family::Pause,

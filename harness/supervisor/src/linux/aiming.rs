@@ -1,5 +1,6 @@
 //! Stops a node amid its work, so that a fault can fall there. In virtual time, a node is idle at nearly every moment.
 
+use nix::fcntl::OFlag;
 use nix::unistd::Pid;
 use syscalls::Sysno;
 
@@ -23,8 +24,10 @@ impl Machine {
 
     fn is_of_kind(&mut self, kind: CallKind, thread: &Thread) -> bool {
         use Sysno::*;
-        match (kind, Sysno::new(thread.tracee.registers.number())) {
-            (CallKind::Call, _) | (CallKind::Disk, Some(msync | copy_file_range)) => return true,
+        let call = Sysno::new(thread.tracee.registers.number());
+        match (kind, call) {
+            (CallKind::Call, _) | (CallKind::Disk, Some(copy_file_range)) => return true,
+            (CallKind::Disk | CallKind::Sync, Some(msync)) => return true,
             (_, Some(write | writev | pwrite64 | pwritev | pwritev2 | fsync | fdatasync)) => {}
             (_, Some(sendto | sendmsg | sendmmsg)) => {}
             _ => return false,
@@ -33,6 +36,10 @@ impl Machine {
         let is_on_disk = self.nodes[thread.node].disk.has(&file.path);
         match (kind, file.kind) {
             (CallKind::Disk, Kind::File) => is_on_disk,
+            (CallKind::Sync, Kind::File) => {
+                let syncs = matches!(call, Some(fsync | fdatasync));
+                is_on_disk && (syncs || file.flags().contains(OFlag::O_DSYNC))
+            }
             (CallKind::Log, Kind::File) => !is_on_disk,
             (CallKind::Message(_), Kind::Udp) => true,
             (CallKind::Message(node), Kind::Tcp) => self.network.peer(&file) == node.checked_add(1),

@@ -365,6 +365,13 @@ static void serve_and_rest(void) { serve(), until(500); }
 
 static long stored(void) { return lseek(open("data/file", O_RDONLY), 0, SEEK_END); }
 
+CASE(a_write_is_no_cue_for_a_sync) {
+    began = now();
+    start(1, serve_and_rest), start(0, work);
+    order("{\"await\":{\"node\":0,\"kinds\":[\"sync\"],\"count\":1,\"timeout_ms\":900}}");
+    assert(stored() == 1);
+}
+
 CASE(a_node_stands_still_at_its_cue_until_the_next_wait) {
     began = now();
     start(1, serve_and_rest), start(0, work);
