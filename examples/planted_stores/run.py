@@ -28,7 +28,6 @@ class Case(NamedTuple):
     what: str = ""
     nodes: int = 1
     faults: str = ""
-    is_last: bool = False
 
 
 def main() -> bool:
