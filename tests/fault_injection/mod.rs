@@ -1,5 +1,6 @@
 //! The command `record`, on simulated and on real clusters.
 
+mod harsh_machines;
 mod planted_servers;
 mod record;
 mod record_deterministically;
