@@ -17,6 +17,8 @@ from typing import Any, NamedTuple
 HERE = Path(__file__).resolve().parent
 REQUIRED_PERCENT = 90
 LOSSES_OF_POWER = 500
+# A run with no other faults has about 20 of them.
+RUNS_FOR_LOSSES = "--runs=32"
 DATABASES = {"sqlite", "postgres"}
 
 
@@ -67,18 +69,18 @@ def check_twins(cases: list[Case], folder: str, seed: str) -> bool:
     twins = {Case(case.store, "", nodes=case.nodes, faults=it) for case in cases for it in (case.faults, "power-loss")}
     all_pass = True
     for twin in sorted(twins):
-        report = search(twin, folder, seed)
+        report = search(twin, folder, seed, *([RUNS_FOR_LOSSES] if twin.faults == "power-loss" else []))
         losses = report["faults"].get("power-loss", 0)
         print(f"| {twin.store} | {twin.faults or 'default'} | {report['outcome']['headline']} | {losses} |", flush=True)
         all_pass &= report["outcome"]["exit_code"] == 0 and (twin.faults != "power-loss" or losses >= LOSSES_OF_POWER)
     return all_pass
 
 
-def search(case: Case, folder: str, seed: str) -> dict[str, Any]:
+def search(case: Case, folder: str, *options: str) -> dict[str, Any]:
     program = os.environ.get("QUORATE_PROGRAM", "quorate")
     start = f"/usr/bin/python3 '{HERE}/sql.py' " if case.store in DATABASES else f"{folder}/"
     node = f"{start}{case.store} {case.mistake}"
-    command = [program, "record", "redis", "--search", f"--nodes={case.nodes}", "--node-command", node, seed]
+    command = [program, "record", "redis", "--search", f"--nodes={case.nodes}", "--node-command", node, *options]
     command += ["--faults", case.faults] if case.faults else []
     with tempfile.TemporaryDirectory() as out:
         result = subprocess.run([*command, "--out", out, "--format=json"], capture_output=True)
