@@ -54,9 +54,16 @@ func isStepYoung(now int64) bool { return now-bubbleBegan < 1e9 }
 //go:linkname isSeeded
 func isSeeded() bool { return bubbleSeed != 0 && getg().bubble != nil }
 
+// The package from which the runtime gets Mul64 differs between releases.
+func bubbleMultiply(a, b uint64) (high, low uint64) {
+	const half = 1<<32 - 1
+	middle := (a>>32)*(b&half) + (a&half)*(b&half)>>32
+	return (a>>32)*(b>>32) + middle>>32 + (middle&half+(a&half)*(b>>32))>>32, a * b
+}
+
 func bubbleNext() uint64 {
 	bubbleStream += 0xa0761d6478bd642f
-	high, low := math.Mul64(bubbleStream, bubbleStream^0xe7037ed1a0b428db)
+	high, low := bubbleMultiply(bubbleStream, bubbleStream^0xe7037ed1a0b428db)
 	return high ^ low
 }
 
