@@ -51,10 +51,11 @@ impl Disk {
                 losses.push(format!("{bytes} bytes of {name}{how}"));
             }
         }
+        // Reports show only the first losses. The newest files matter most, and temporary ones least.
+        losses.reverse();
         for entry in self.journal.take_first(self.journal.len()).into_iter().rev() {
             losses.extend(self.undo(entry.change)?);
         }
-        // Reports show only the first losses, and those of temporary files rarely matter.
         losses.sort_by_key(|loss| loss.contains(" /"));
         Ok(losses)
     }
