@@ -72,7 +72,8 @@ def check_twins(cases: list[Case], folder: str, seed: str) -> bool:
         report = search(twin, folder, seed, *([RUNS_FOR_LOSSES] if twin.faults == "power-loss" else []))
         losses = report["faults"].get("power-loss", 0)
         print(f"| {twin.store} | {twin.faults or 'default'} | {report['outcome']['headline']} | {losses} |", flush=True)
-        all_pass &= report["outcome"]["exit_code"] == 0 and (twin.faults != "power-loss" or losses >= LOSSES_OF_POWER)
+        all_pass &= report["outcome"]["verdict"] == "holds"
+        all_pass &= twin.faults != "power-loss" or losses >= LOSSES_OF_POWER
     return all_pass
 
 
