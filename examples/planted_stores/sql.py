@@ -27,7 +27,9 @@ def open_postgres(mistake: str) -> Any:
 
     programs = max(Path("/usr/lib/postgresql").glob("*/bin"))
     if not Path("base").exists():
-        subprocess.run(f"rm -rf new && {programs}/initdb --no-locale new && mv new base && sync", shell=True, check=True)
+        subprocess.run(
+            f"rm -rf new && {programs}/initdb --no-locale new && mv new base && sync", shell=True, check=True
+        )
     settings = {"asynchronous-commit": ["--synchronous_commit=off"], "no-full-page-writes": ["--full_page_writes=off"]}
     server = subprocess.Popen([programs / "postgres", "-Dbase", "-k", Path.cwd(), "-h", "", *settings.get(mistake, [])])
     while server.poll() is None:
