@@ -17,8 +17,8 @@ from typing import Any, NamedTuple
 HERE = Path(__file__).resolve().parent
 REQUIRED_PERCENT = 90
 LOSSES_OF_POWER = 500
-# A run with no other faults has about 20 of them.
-RUNS_FOR_LOSSES = "--runs=32"
+# A run with no other faults has about 28 of them on one node, and 11 on three.
+RUNS_PER_NODE = 32
 DATABASES = {"sqlite", "postgres"}
 
 
@@ -69,7 +69,8 @@ def check_twins(cases: list[Case], folder: str, seed: str) -> bool:
     twins = {Case(case.store, "", nodes=case.nodes, faults=it) for case in cases for it in (case.faults, "power-loss")}
     all_pass = True
     for twin in sorted(twins):
-        report = search(twin, folder, seed, *([RUNS_FOR_LOSSES] if twin.faults == "power-loss" else []))
+        runs = [f"--runs={RUNS_PER_NODE * twin.nodes}"] if twin.faults == "power-loss" else []
+        report = search(twin, folder, seed, *runs)
         losses = report["faults"].get("power-loss", 0)
         print(f"| {twin.store} | {twin.faults or 'default'} | {report['outcome']['headline']} | {losses} |", flush=True)
         all_pass &= report["outcome"]["verdict"] == "holds"
