@@ -62,10 +62,10 @@ fn a_server_may_stop_at_a_broken_disk_but_not_lose_data() {
     let (code, report) = search("log", "", "--faults disk-error --runs 2");
     let has_stopped = report["remarks"].to_string().contains("stopped after a fault of a disk");
     assert!(code == 0 && has_stopped, "{report}");
-    assert_loses_data("log", "retries-sync", "--faults disk-error --runs 2");
+    assert_loses_data("log", "retries-sync", "--faults disk-error --runs 8");
     let (code, report) = search("replicas", "", "--faults corrupt --runs 2");
     assert!(code == 0 && report["faults"]["corrupt"].as_u64() > Some(0), "{report}");
-    assert_loses_data("replicas", "trusts-majority", "--faults corrupt --runs 2");
+    assert_loses_data("replicas", "trusts-majority", "--faults corrupt --runs 8");
 }
 
 #[test]

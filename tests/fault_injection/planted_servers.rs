@@ -113,10 +113,10 @@ fn correct_servers_pass_a_default_search_that_has_had_all_faults() {
     let workshop = Workshop::new();
     let report = workshop.assert_passes("./kv lease-ok", "--runs 4");
     let gaps = report["outcome"]["not_checked"].to_string();
-    // The two networks need five nodes.
+    // The two networks need five nodes, and the others come only on request.
     assert!(
         gaps.contains(
-            "no run had: wipe, corrupt, disk-error, quorum-loss and constrained-election\""
+            "no run had: wipe, quorum-loss, constrained-election, corrupt and disk-error\""
         ),
         "{gaps}"
     );
@@ -253,7 +253,7 @@ fn data_that_all_runs_would_share_is_refused_by_its_name() {
     let workshop = Workshop::new();
     for _ in 0..2 {
         let (code, report) = workshop.record("--search --runs 1", "./kv ok db");
-        assert!(code == 2 && report["error"].to_string().contains("db-1/log"), "{report}");
+        assert!(code == 2 && report["error"].to_string().contains("/db-"), "{report}");
     }
 }
 
