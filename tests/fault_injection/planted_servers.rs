@@ -153,6 +153,18 @@ fn a_server_may_stop_at_a_wrong_clock() {
 
 #[test]
 #[ignore = "starts live servers"]
+fn a_kill_also_hits_a_worker_with_a_session_of_its_own() {
+    let node = r#"lock="$QUORATE_DATA/lock"; flock --nonblock "$lock" true || exit 1
+        setsid flock "$lock" sleep 30 & exec ./kv ok"#;
+    let options = "--nodes 1 --seconds 5 --rate 20 --clients 2 --faults kill --validate";
+    for mode in ["--deterministic", ""] {
+        let (code, report) = Workshop::new().record(&format!("{options} {mode}"), node);
+        assert!(code == 0 && report["faults"].as_u64() > Some(0), "{report}");
+    }
+}
+
+#[test]
+#[ignore = "starts live servers"]
 fn a_finding_names_its_fault_and_its_replay_is_a_regression_test() {
     let workshop = Workshop::new();
     let write =

@@ -3,7 +3,7 @@
 //! The rest of the recorder is the same for both, and reaches what differs through [`Environment`].
 
 mod child_processes;
-mod process_table;
+pub(crate) mod process_table;
 mod real_time;
 mod slow_disk;
 mod supervised;

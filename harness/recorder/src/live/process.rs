@@ -2,8 +2,8 @@
 //! node, and which kills the node as soon as the input of the shell ends. The input ends when this program
 //! ends, even if it is killed.
 //!
-//! A node of a user's system gets a process group of its own from `setsid`, and signals go to this group. A command
-//! such as `cargo run` or a script would otherwise leave the real server untouched.
+//! A node of a user's system gets a process group of its own from `setsid`, and signals go to this group and to
+//! all other descendants. A command such as `cargo run` or a script would otherwise leave the real server untouched.
 //!
 //! While passwords are known, a process writes to a file without a name, whose lines are masked and copied to its log
 //! at the end.
@@ -18,12 +18,13 @@ use std::time::Duration;
 
 use formats::passwords::Passwords;
 use nix::sys::signal::{Signal, kill, killpg};
-use nix::unistd::Pid;
+use nix::unistd::{Pid, getpgid};
 use supervisor::{CRASH_SIGNALS, Order};
 
 use super::kept_logs::keep;
 use super::log::{Log, end_of};
 use crate::environment::Environment;
+use crate::environment::process_table::descendants;
 use crate::{DIED_OF, Error, Output, Plan, Progress};
 
 /// Shell script that starts the node, prints its process ID, and kills it when the input of the shell ends.
@@ -96,6 +97,16 @@ impl fmt::Display for End {
 
 pub(super) fn died_of(signal: i32) -> String {
     format!("{DIED_OF} {}", Signal::try_from(signal).map_or("a signal", Signal::as_str))
+}
+
+/// Returns the descendants of the leader of a group that have left it, as the workers of PostgreSQL do.
+fn outside_of_group(leader: Pid) -> Vec<Pid> {
+    let is_member = |process| getpgid(Some(process)) == Ok(leader);
+    if !is_member(leader) {
+        return Vec::new();
+    }
+    let all = descendants(leader.as_raw().unsigned_abs()).into_iter();
+    all.map(|id| Pid::from_raw(id.cast_signed())).filter(|one| !is_member(*one)).collect()
 }
 
 impl Node {
@@ -201,7 +212,11 @@ impl Node {
         if self.ended().is_none()
             && let Some(running) = &self.running
         {
+            let others = outside_of_group(running.pid);
             let _ = killpg(running.pid, signal).or_else(|_| kill(running.pid, signal));
+            for other in others {
+                let _ = kill(other, signal);
+            }
         }
     }
 
