@@ -30,6 +30,10 @@ def open_postgres(mistake: str) -> Any:
         subprocess.run(
             f"rm -rf new && {programs}/initdb --no-locale new && mv new base && sync", shell=True, check=True
         )
+    # A crash within its start leaves an empty lock file, which PostgreSQL asks its operator to remove.
+    for path in [Path("base/postmaster.pid"), Path(".s.PGSQL.5432.lock")]:
+        if path.exists() and not path.read_bytes().strip(b"\0"):
+            path.unlink()
     settings = {"asynchronous-commit": ["--synchronous_commit=off"], "no-full-page-writes": ["--full_page_writes=off"]}
     server = subprocess.Popen([programs / "postgres", "-Dbase", "-k", Path.cwd(), "-h", "", *settings.get(mistake, [])])
     while server.poll() is None:

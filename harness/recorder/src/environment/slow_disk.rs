@@ -2,6 +2,7 @@
 //!
 //! A call is held before it is executed, so a kill meanwhile loses its data. strace ends with the node.
 
+use std::collections::BTreeSet;
 use std::io::{self, BufRead, BufReader};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
@@ -33,7 +34,9 @@ impl SlowDisk {
         command.args(["-f", "-o", "/dev/null", "-e", &format!("trace={CALLS}")]);
         command.args(["-e", &format!("inject={CALLS}:delay_enter={}", delay_ms * 1000)]);
         files.iter().for_each(|file| _ = command.arg("-P").arg(file));
-        with_group(process).for_each(|process| _ = command.arg("-p").arg(process.to_string()));
+        for process in with_workers(process) {
+            command.arg("-p").arg(process.to_string());
+        }
         let strace =
             command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::piped()).spawn()?;
         let mut disk = SlowDisk { strace, delay_ms };
@@ -86,8 +89,8 @@ fn files(folder: &Path) -> Vec<PathBuf> {
     entries.flat_map(below).collect()
 }
 
-/// Returns a process, and the others of the group that it leads: a user's command may only start the real server.
-fn with_group(leader: u32) -> impl Iterator<Item = u32> {
-    let others = process_table::all().filter(move |one| one.group == leader && one.id != leader);
-    std::iter::once(leader).chain(others.map(|one| one.id))
+/// Returns a process, the group that it leads, and its descendants: a user's command may only start the real server.
+fn with_workers(leader: u32) -> BTreeSet<u32> {
+    let group = process_table::all().filter(|one| one.group == leader).map(|one| one.id);
+    group.chain([leader]).chain(process_table::descendants(leader)).collect()
 }
