@@ -65,10 +65,10 @@ impl Disk {
         let tears = self.may(Liberty::TornPages);
         match fault {
             Fault::Torn(SECTOR) if self.may(Liberty::TornSectors) => fault,
-            Fault::Torn(_) if tears => Fault::Torn(PAGE),
             Fault::Zeroed { keeps_pages } if self.may(Liberty::ZeroTail) => {
                 Fault::Zeroed { keeps_pages: keeps_pages && tears }
             }
+            Fault::Torn(_) | Fault::Zeroed { keeps_pages: true } if tears => Fault::Torn(PAGE),
             Fault::None => fault,
             _ => Fault::Lost,
         }
