@@ -279,7 +279,7 @@ fn a_program_that_cannot_do_without_a_denied_call_is_not_blamed() {
 #[ignore = "needs Python, user namespaces and ptrace"]
 fn sqlite_keeps_every_commit_only_if_it_syncs() {
     for (synchronous, journal, rounds) in
-        [("EXTRA", "DELETE", 300), ("EXTRA", "WAL", 200), ("OFF", "DELETE", 20)]
+        [("EXTRA", "DELETE", 1000), ("EXTRA", "WAL", 200), ("OFF", "DELETE", 20)]
     {
         let command = [
             "python3",
