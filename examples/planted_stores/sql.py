@@ -34,8 +34,8 @@ def open_postgres(mistake: str) -> Any:
     for path in [Path("base/postmaster.pid"), Path(".s.PGSQL.5432.lock")]:
         if path.exists() and not path.read_bytes().strip(b"\0"):
             path.unlink()
-    setting = f"--synchronous_commit={'off' if mistake == 'asynchronous-commit' else 'on'}"
-    server = subprocess.Popen([programs / "postgres", "-Dbase", "-k", Path.cwd(), "-h", "", setting])
+    settings = {"asynchronous-commit": ["--synchronous_commit=off"], "no-full-page-writes": ["--full_page_writes=off"]}
+    server = subprocess.Popen([programs / "postgres", "-Dbase", "-k", Path.cwd(), "-h", "", *settings.get(mistake, [])])
     while server.poll() is None:
         try:
             return psycopg.connect(host=str(Path.cwd()), dbname="postgres", autocommit=True)
