@@ -101,12 +101,12 @@ impl LineProcess {
         Ok(LineProcess::new(Some(child), Pipes::new(input, output)?, grace))
     }
 
-    /// Talks to the parent process, which holds the other end of a socket.
+    /// Talks to a process that holds the other end of a Unix socket.
     ///
     /// # Errors
     /// The socket cannot be used.
     #[cfg(unix)]
-    pub fn of_parent(socket: std::os::fd::BorrowedFd<'_>) -> io::Result<LineProcess> {
+    pub fn of_socket(socket: std::os::fd::BorrowedFd<'_>) -> io::Result<LineProcess> {
         let copy = || socket.try_clone_to_owned();
         std::os::unix::net::UnixStream::from(copy()?).peer_addr()?;
         Ok(LineProcess::new(None, Pipes::new(copy()?.into(), copy()?.into())?, Duration::ZERO))

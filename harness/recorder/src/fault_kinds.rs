@@ -141,6 +141,12 @@ impl Fault {
         matches!(self, Fault::Kill | Fault::KillAfterAck | Fault::PowerLoss)
     }
 
+    /// Whether only the recorder's own clients can cause this fault, or see its moment.
+    #[must_use]
+    pub fn needs_clients(self) -> bool {
+        matches!(self, Fault::KillAfterAck | Fault::Compact | Fault::Defragment)
+    }
+
     /// Whether a server may stop after this fault, so that only wrong answers and lost data accuse it.
     #[must_use]
     pub fn breaks_disk(self) -> bool {

@@ -13,16 +13,17 @@
 //! |---|---|
 //! | `plan`, `system` | What is recorded, and how. |
 //! | `workload`, `transaction` | The operations that clients call. |
+//! | `own_test` | The commands of the user that run in place of the clients. |
 //! | `fault_kinds`, `fault_schedule`, `generate_schedule`, `links` | The faults, and when they happen. |
 //! | `run_recording` | One recording from its beginning to its end. |
 //! | `journal`, `run_json` | Its files. |
-//! | `live/` | Runs nodes as processes and clients as threads, injects the faults, and tests the recovery. |
+//! | `live/` | Runs nodes as processes, and clients or a test. Injects the faults, and tests the recovery. |
 //! | `environment/` | What differs between real time and the supervisor: one trait, and its two implementations. |
 //! | `final_reads` | Ends real and simulated recordings alike. |
 //! | `systems/` | A folder for each built-in system: how its nodes start, and how clients talk to them. |
 //! | `demonstration`, `systems/demonstrations` | The ready-made recordings of these systems, as a table. |
 //! | `access/`, `credentials` | Addresses, users and TLS of clusters that already run. |
-//! | `own/` | Adapts the user's system: a [`Client`] in Rust through [`record_with`], or a [`Program`]. |
+//! | `own/` | Adapts the user's system: a [`Client`] in Rust through [`record_with`], a [`Program`], or a [`Procfile`]. |
 //! | [`seeded`] | Starts the recorder again under the supervisor, replays, and draws the runs of a search. |
 //!
 //! # Invariants
@@ -82,6 +83,7 @@ mod journal;
 mod links;
 mod live;
 mod own;
+mod own_test;
 mod plan;
 
 mod progress;
@@ -107,8 +109,9 @@ pub use fault_schedule::{FaultPattern, PlannedFault, Schedule, Target};
 pub use generate_schedule::Pace;
 pub use journal::{ABORT, CALLS, DIED_OF, FAULTS, HISTORY, Journal, STOP};
 pub use links::Links;
-pub use own::{Client, Contact, Program, record_with};
-pub use plan::{Object, Plan, ReadMode, Sessions, Variation};
+pub use own::{Client, Contact, Procfile, Program, record_with};
+pub use own_test::{TEST_HISTORY, Test, TestFailure, TestResult};
+pub use plan::{Object, Plan, ReadMode, Sessions, Variation, with_host_names};
 pub use progress::{Counts, FinalReads, Progress, Refusals};
 pub use recording_cost::{ClockCost, Cost, RecordCost, cost};
 pub use request_error::RequestError;

@@ -6,7 +6,7 @@ use formats::passwords::Passwords;
 use serde::{Deserialize, Serialize};
 
 use crate::links::MOST_NODES;
-use crate::{Credentials, Error, Fault, Schedule, TRANSACTIONS, TransactionKeys, Watcher};
+use crate::{Credentials, Error, Fault, Schedule, TRANSACTIONS, Test, TransactionKeys, Watcher};
 
 /// Largest number of clients. Each is a thread, with a connection to each node that it uses.
 const MOST_CLIENTS: usize = 512;
@@ -80,6 +80,10 @@ pub struct Plan {
     pub credentials: Credentials,
     /// The shell command of each node, in place of the system's own.
     pub node_command: Option<String>,
+    /// The host name of each node. Without any, the nodes share `localhost`.
+    pub hosts: Vec<String>,
+    /// The user's commands that run in place of the clients.
+    pub test: Option<Test>,
     /// A shell command that makes one cluster of the nodes, once all of them listen.
     pub join_command: Option<String>,
     /// The names of environment variables with secrets, which all commands get. Their values are never saved.
@@ -179,6 +183,16 @@ impl Sessions {
     }
 }
 
+/// Adds the host name to each name of a node in a list such as `n1,n2`, if the nodes have any.
+#[must_use]
+pub fn with_host_names(nodes: &str, hosts: &[String]) -> String {
+    let titled = |name: &str| match (0..hosts.len()).find(|at| Plan::node_name(*at) == name) {
+        Some(node) => format!("{name} ({})", hosts[node]),
+        None => name.to_owned(),
+    };
+    Vec::from_iter(nodes.split(',').map(titled)).join(",")
+}
+
 impl Plan {
     /// Returns the name of a node: `n1` for the node 0.
     #[must_use]
@@ -206,6 +220,7 @@ impl Plan {
         self.fault_command
             .iter()
             .chain(&self.heal_command)
+            .chain(self.test.iter().flat_map(Test::commands))
             .for_each(|command| passwords.add_from_command(command));
         passwords
     }

@@ -10,7 +10,7 @@ use formats::passwords::Passwords;
 use serde::{Deserialize, Serialize};
 
 use crate::credentials::{command_line, masked_command_line};
-use crate::{Counts, Error, FinalReads, Plan, Progress};
+use crate::{Counts, Error, FinalReads, Plan, Progress, TestResult};
 
 /// Name of the file that says how a recording was made.
 pub const RUN: &str = "run.json";
@@ -109,6 +109,8 @@ struct Fields {
     #[serde(skip_serializing_if = "Option::is_none")]
     final_reads: Option<Option<FinalReads>>,
     #[serde(skip_serializing_if = "Option::is_none")]
+    test: Option<TestResult>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     error: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     deterministic: Option<bool>,
@@ -190,6 +192,21 @@ impl RunDescription {
         self
     }
 
+    /// Returns that time, or else the beginning of the wall clock.
+    pub(crate) fn zero_unix_ns(&self) -> i64 {
+        (self.fields().zero_unix_seconds.unwrap_or_default() * 1e9) as i64
+    }
+
+    /// Adds what became of the user's test.
+    pub(crate) fn tested(&self, result: TestResult) -> &RunDescription {
+        self.fields().test = Some(result);
+        self
+    }
+
+    pub(crate) fn test(&self) -> Option<TestResult> {
+        self.fields().test.clone()
+    }
+
     /// Adds the results.
     pub(crate) fn finished(&self, recorded: &Recorded, progress: &Progress) -> &RunDescription {
         let mut fields = self.started(&recorded.cluster).fields();
@@ -199,7 +216,7 @@ impl RunDescription {
         fields.interrupted = Some(recorded.is_interrupted);
         fields.counts = Some(recorded.counts);
         fields.final_reads = Some(progress.final_reads().cloned());
-        fields.error = progress.why_nothing_succeeded();
+        fields.error = progress.why_nothing_succeeded().filter(|_| fields.test.is_none());
         self
     }
 

@@ -42,6 +42,10 @@ pub fn prepare<'a>(
 }
 
 fn check_in_real_time(system: &dyn System, plan: &Plan) -> Result<(), Error> {
+    if plan.test.is_some() || !plan.hosts.is_empty() {
+        let what = "a test, and nodes with host names, need --search or --deterministic";
+        return Err(Error::Plan(what.to_owned()));
+    }
     plan.schedule.faults().iter().try_for_each(PlannedFault::check_in_real_time)?;
     if plan.endpoints.is_empty() && plan.node_command.is_none() {
         system.check_installed()?;
@@ -117,6 +121,10 @@ impl<'a> Prepared<'a> {
             drop(output.description.failed(error).write());
             remove_if_useless(&output.directory, progress.counts().operations);
         })?;
+        if plan.test.is_some() {
+            // Without clients, this file has only its header.
+            drop(std::fs::remove_file(directory.join(HISTORY)));
+        }
         let recorded = Recorded {
             directory,
             cluster,

@@ -15,6 +15,10 @@ pub(crate) const MAINTENANCE: u64 = 4;
 pub(crate) const LIBERTIES: u64 = 5;
 /// The kind of an error of a disk.
 pub(crate) const DISK_ERRORS: u64 = 6;
+/// The commands of a test in a run of a search, and the moment of its first fault.
+pub(crate) const TEST: u64 = 7;
+/// Plus the number of a thread: the commands of a test that it runs.
+pub(crate) const TEST_LANES: u64 = 100;
 /// Plus the number of a client: its operations.
 pub(crate) const WORKLOADS: u64 = 1000;
 /// Plus the number of a client: the times and the nodes of its calls.

@@ -160,6 +160,8 @@ pub trait System: Sync {
             settings: Vec::new(),
             credentials: Credentials::default(),
             node_command: None,
+            hosts: Vec::new(),
+            test: None,
             join_command: None,
             secret_variables: Vec::new(),
             clients_move: false,
@@ -228,6 +230,7 @@ pub struct Output {
 
 /// The conditions under which a system is meant to stay correct.
 #[doc(hidden)]
+#[derive(Clone)]
 pub struct Guarantees {
     /// The faults that it need not survive, beside a wipe.
     pub(crate) excepted: &'static [Fault],

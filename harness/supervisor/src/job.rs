@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, BufRead, BufReader, Write};
+use std::net::Ipv4Addr;
 use std::ops::ControlFlow;
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
@@ -13,6 +14,12 @@ use crate::liberty::{Liberties, Liberty};
 
 /// Where the processes of a run see [`Job::directory`], so that its real path cannot change the run.
 pub const DIRECTORY: &str = "/tmp/quorate-run";
+
+/// What any process writes to this file becomes a [`Letter`]. It has the name that the SDKs for assertions expect.
+pub const MAILBOX: &str = "/tmp/.supervisor/output-of-programs/sdk.jsonl";
+
+/// The folder of the [`MAILBOX`]. Its other files are thrown away.
+pub const MAILBOX_FOLDER: &str = "/tmp/.supervisor/output-of-programs";
 
 /// Name of the folders with the supervisor's own files.
 pub(crate) const OWN_FOLDER: &str = ".supervisor";
@@ -39,10 +46,29 @@ pub struct Job {
     pub follows_disks: bool,
     /// How harsh its disks and its network may be.
     pub liberties: Liberties,
+    /// The host name of each node, which has the address [`host_address`]. Without any, all nodes share `localhost`.
+    pub hosts: Vec<String>,
     /// Whether an early end kills all processes at once. Otherwise, the first one learns of it, and ends the run.
     pub is_disposable: bool,
     /// Processor time after which a thread without a system call counts as spinning.
     pub spin_timeout: Duration,
+}
+
+/// Returns the address of a node that has a host name.
+#[must_use]
+pub fn host_address(node: usize) -> Ipv4Addr {
+    Ipv4Addr::new(127, 0, 1, node as u8 + 1)
+}
+
+/// A value in JSON, or another line, that a process has written to the [`MAILBOX`].
+#[derive(Debug, Clone, Serialize, Deserialize)]
+pub struct Letter {
+    /// The node of that process, if it belongs to one.
+    pub node: Option<usize>,
+    /// The time, on a wall clock that no fault has touched.
+    pub unix_ns: i64,
+    /// What it has written.
+    pub text: String,
 }
 
 /// A run that has ended with its first process.
@@ -58,6 +84,12 @@ pub struct Report {
     pub processor_time: Duration,
     /// Number of times that a thread has stopped.
     pub stops: u64,
+    /// For each virtual second in which a thread ran, the number of calls that the supervisor has answered until its end.
+    pub calls: BTreeMap<u64, u64>,
+    /// Number of messages that a test has sent to the nodes.
+    pub requests: u64,
+    /// All letters, in their order.
+    pub letters: Vec<Letter>,
     /// Whether a fault of a network or a disk, or a stall, has hit any call.
     pub has_hit_a_call: bool,
     /// For each virtual second in which a thread ran, a hash of the order of all calls until its end.
@@ -112,6 +144,7 @@ impl Job {
             seed: 0,
             follows_disks: false,
             liberties: Liberty::of_xfs(),
+            hosts: Vec::new(),
             is_disposable: false,
             spin_timeout: Duration::from_secs(10),
         }

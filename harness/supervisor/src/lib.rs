@@ -21,7 +21,7 @@
 //! | `filter` | Lists the system calls that need no stop. |
 //! | `calls/` | Answers all others, and executes the orders. |
 //! | `waiting`, `timers`, `clocks` | What threads wait for, and virtual time. |
-//! | `network/` | Holds back messages and connection attempts during cuts and delays. |
+//! | `network/` | Gives nodes their addresses. Holds back messages and connection attempts during cuts and delays. |
 //! | `disk/` | States the model of the disk, and undoes what was not durable when the power fails. |
 //! | `places`, `file_uses`, `virtual_files` | Which files are on a node's disk, and which show other contents. |
 //! | `lifecycle`, `tracee`, `descriptors`, `procfs` | Processes under ptrace. |
@@ -50,7 +50,7 @@ mod linux;
 mod order;
 mod process_handle;
 
-pub use job::{DIRECTORY, Error, Job, Report};
+pub use job::{DIRECTORY, Error, Job, Letter, MAILBOX, MAILBOX_FOLDER, Report, host_address};
 pub use liberty::{Liberties, Liberty};
 pub use order::{CRASH_SIGNALS, CallKind, Crash, DiskError, Order, STOP};
 pub use process_handle::ProcessHandle;

@@ -58,6 +58,13 @@ pub enum Order {
     Await { node: usize, kinds: Vec<CallKind>, count: u32, timeout_ms: u64 },
     /// Answers with a list of each [`Crash`] since the last such order, in JSON.
     Crashes,
+    /// Answers with a text that is not empty if a node has listened on a socket since its last start.
+    Listens { node: usize },
+    /// Answers with a line for each name of a field that any [`Letter`](crate::Letter) has had at its top level.
+    Subjects,
+    /// Says that the processes outside the nodes are a test from now on. Their messages to the nodes take time, and they
+    /// may keep no data on the real machine.
+    Test { latency_ms: u64 },
     /// Draws all further choices from another seed.
     Reseed(u64),
     /// Passes a text to the caller of the run.

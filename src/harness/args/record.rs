@@ -83,10 +83,11 @@ pub(crate) struct RecordArgs {
     /// Number of operations per second, of all clients together
     #[arg(long, value_name = "N")]
     pub(crate) rate: Option<u32>,
-    /// Number of clients
+    /// Number of clients, or of the commands of a folder of tests that run at a time
     #[arg(long, value_name = "N")]
     pub(crate) clients: Option<usize>,
-    /// Time that a client waits for an answer, for example 5s; after that, the outcome is unknown
+    /// Time that a client waits for an answer, for example 5s; after that, the outcome is unknown. With --test, the
+    /// time in which it has to end once no fault hinders it
     #[arg(long, value_name = "TIME", value_parser = humantime::parse_duration)]
     pub(crate) timeout: Option<Duration>,
     /// Switch on a seeded bug, which is a deliberate mistake in the system, with faults that reveal it
@@ -109,6 +110,12 @@ pub(crate) struct RecordArgs {
     /// their protocol
     #[arg(long, value_name = "COMMAND", conflicts_with = "endpoints")]
     pub(crate) node_command: Option<String>,
+    /// A file with a line `name: command` for each node. Each node has that host name, and an address of its own
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["endpoints", "node_command", "nodes"])]
+    pub(crate) procfile: Option<PathBuf>,
+    /// The names in that file.
+    #[arg(skip)]
+    pub(crate) hosts: Vec<String>,
     /// Shell command that makes one cluster of these nodes, once all of them listen
     #[arg(long, value_name = "COMMAND", conflicts_with = "endpoints")]
     pub(crate) join_command: Option<String>,
@@ -145,10 +152,28 @@ pub(crate) struct RecordArgs {
     pub(crate) credentials: CredentialArgs,
     #[command(flatten, next_help_heading = "Search")]
     pub(crate) search: ClusterSearchArgs,
+    #[command(flatten, next_help_heading = "Search")]
+    pub(crate) tests: TestArgs,
     #[command(flatten, next_help_heading = "With --validate or --search")]
     pub(crate) findings: FindingArgs,
     #[command(flatten, next_help_heading = "With --validate or --search")]
     pub(crate) judging: JudgingArgs,
+}
+
+/// The user's tests, which a search runs in place of the clients.
+#[derive(Clone, Debug, Args)]
+pub(crate) struct TestArgs {
+    /// Shell command that runs under faults, in place of the clients, or a folder of commands such as
+    /// parallel_driver_write. It gets QUORATE_ADDRESSES, and may leave a history in QUORATE_HISTORY
+    #[arg(long, value_name = "COMMAND", requires = "search", value_parser = NonEmptyStringValueParser::new())]
+    #[arg(conflicts_with_all = ["client", "rate", "reads", "sessions", "watch", "demo", "bug"])]
+    pub(crate) test: Option<String>,
+    /// Shell command that runs after the test, once the faults have healed
+    #[arg(long, value_name = "COMMAND", requires = "test", value_parser = NonEmptyStringValueParser::new())]
+    pub(crate) final_test: Option<String>,
+    /// Shell command of a model of your own, by which the history of the test is checked
+    #[arg(long, value_name = "COMMAND", requires = "test", value_parser = NonEmptyStringValueParser::new())]
+    pub(crate) model: Option<String>,
 }
 
 /// What counts as a finding about nodes.
@@ -157,10 +182,24 @@ pub(crate) struct FindingArgs {
     /// Count each line of a node's log that contains this text as a finding; can be repeated
     #[arg(long, value_name = "TEXT", value_parser = NonEmptyStringValueParser::new(), allow_hyphen_values = true)]
     pub(crate) alarm: Vec<String>,
-    /// Pass over the findings with these names, separated by commas. `abort` and `alarm` stand for all of their kind.
-    /// --validate never passes over a wrong history
-    #[arg(long, value_name = "FINDINGS", value_delimiter = ',')]
-    pub(crate) skip: Vec<String>,
+    /// Pass over the findings with these names, separated by commas without spaces. `abort` and `alarm` stand for all of
+    /// their kind. --validate never passes over a wrong history
+    #[arg(long, value_name = "FINDINGS")]
+    skip: Vec<String>,
+}
+
+impl FindingArgs {
+    /// Returns the names of `--skip`. A comma before a space belongs to the message of an assertion.
+    pub(crate) fn skipped(&self) -> Vec<String> {
+        let mut names: Vec<String> = Vec::new();
+        for part in self.skip.iter().flat_map(|list| list.split(',')) {
+            match names.last_mut().filter(|_| part.starts_with(' ')) {
+                Some(name) => *name += &format!(",{part}"),
+                None => names.push(part.to_owned()),
+            }
+        }
+        names
+    }
 }
 
 /// The options of `record --search`.
@@ -205,8 +244,10 @@ pub(crate) fn object_names(system: &dyn System) -> Vec<&'static str> {
 }
 
 /// Returns the values of `--faults` for a system.
-pub(crate) fn fault_names(system: &dyn System) -> Vec<&'static str> {
-    Fault::all().filter(|fault| system.supports(*fault)).map(Fault::name).collect()
+pub(crate) fn fault_names(system: &dyn System, has_test: bool) -> Vec<&'static str> {
+    let is_possible =
+        |fault: &Fault| system.supports(*fault) && !(has_test && fault.needs_clients());
+    Fault::all().filter(is_possible).map(Fault::name).collect()
 }
 
 /// Lists the systems that can be recorded, with their options, for the end of the help text.
@@ -222,7 +263,7 @@ pub fn systems(own: Systems) -> String {
         };
         line("--reads ", names(system.reads().iter().map(|mode| mode.name).collect()));
         line("--object", names(object_names(system)));
-        line("--faults", names(fault_names(system)));
+        line("--faults", names(fault_names(system, false)));
         line("--bug   ", names(system.bugs().iter().map(|bug| bug.name).collect()));
         line("--demo  ", names(system.demonstrations().iter().map(|demo| demo.name).collect()));
     }
@@ -244,6 +285,7 @@ pub fn examples() -> Vec<String> {
         "etcd --endpoints https://etcd-1.example:2379 --cacert ca.pem --user tester".to_owned(),
     );
     examples.push("command --node-command ./my-server --validate -- ./my-client".to_owned());
+    examples.push("command --search --node-command ./my-server --test ./my-test".to_owned());
     examples.push("--demonstrations 10".to_owned());
     examples
 }

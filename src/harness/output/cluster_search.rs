@@ -3,12 +3,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
-use recorder::seeded::Liberty;
+use explanations::Anomaly;
+use recorder::seeded::{Liberty, Recipe};
+use recorder::with_host_names;
 use serde::{Deserialize, Serialize};
 
 use super::record::{NOT_EXPLORED, UNREAD};
+use super::search_coverage::{AssertionCoverage, TestCoverage};
 use crate::shared::output::formatting::{
-    BAD, BOLD, and, counted, fact, paragraph, seconds, thousands, width,
+    BAD, BOLD, and, counted, fact, paragraph, seconds, shell_word, thousands, width,
 };
 use crate::shared::output::next_steps;
 use crate::shared::output::outcome::{Check, Outcome};
@@ -18,6 +21,9 @@ use crate::traces::output::ValidationReport;
 
 /// The name of the suite in JUnit's XML.
 const SUITE: &str = "search";
+
+/// The name of the finding that a test has failed under faults.
+pub(crate) const TEST_FAILED: &str = "test-failed";
 
 /// Limit of the supervisor's remarks in a report, because each run can add others.
 const MOST_REMARKS: usize = 10;
@@ -103,6 +109,12 @@ pub(crate) struct Finding {
     pub(crate) name: String,
     pub(crate) summary: String,
     pub(crate) at_ns: Option<u64>,
+    /// What an assertion says about its failure, in JSON.
+    pub(crate) details: Option<String>,
+    /// The last lines of a test that has failed.
+    pub(crate) output: Vec<String>,
+    /// The host name of each node, if they come from a Procfile.
+    pub(crate) hosts: Vec<String>,
     /// The other symptoms of its run.
     pub(crate) also: Vec<String>,
     #[serde(flatten)]
@@ -118,6 +130,8 @@ pub(crate) struct Finding {
     pub(crate) validation: Option<ValidationReport>,
     #[serde(skip)]
     pub(crate) history: Outcome,
+    #[serde(skip)]
+    pub(crate) recipe: Option<Recipe>,
 }
 
 /// The result of a search, from which its text, JSON, JUnit XML and page are made.
@@ -130,6 +144,8 @@ pub(crate) struct SearchReport {
     pub(crate) runs: u64,
     pub(crate) needed_runs: u64,
     pub(crate) stopped: Option<&'static str>,
+    /// What the next run was doing at that time.
+    pub(crate) stopped_while: Option<String>,
     /// The folder of the run that was stopped, if that has left the search without a verdict.
     pub(crate) stopped_run: Option<PathBuf>,
     pub(crate) undecided: u64,
@@ -138,6 +154,9 @@ pub(crate) struct SearchReport {
     pub(crate) ok: u64,
     pub(crate) acknowledged_writes: u64,
     pub(crate) faults: BTreeMap<String, u64>,
+    /// `None` if the search has clients instead.
+    pub(crate) test: Option<TestCoverage>,
+    pub(crate) assertions: AssertionCoverage,
     /// Each value of `--skip`, with the number of runs that had it.
     pub(crate) skipped: BTreeMap<String, u64>,
     pub(crate) remarks: BTreeSet<String>,
@@ -190,7 +209,10 @@ impl Finding {
     /// Returns the outcome for its own page.
     pub(crate) fn outcome(&self) -> Outcome {
         let mut outcome = self.history.clone();
-        if outcome.checks.iter().all(|check| !self.name.ends_with(&check.class)) {
+        let class = self.name.strip_prefix("not-").unwrap_or(&self.name);
+        let is_shown =
+            |check: &Check| check.class == class && check.verdict == Some(Exit::Violated);
+        if !outcome.checks.iter().any(is_shown) {
             outcome.lead_with(self.check());
         }
         outcome
@@ -198,8 +220,9 @@ impl Finding {
 
     fn facts(&self) -> String {
         let Origin { run, runs_with_it, faults_at_first, operations_at_first, .. } = self.origin;
-        let size = |faults: usize, operations| {
-            format!("{} and {}", counted(faults as u64, "fault"), counted(operations, "operation"))
+        let size = |faults: usize, operations| match (counted(faults as u64, "fault"), operations) {
+            (faults, 0) => faults,
+            (faults, _) => format!("{faults} and {}", counted(operations, "operation")),
         };
         let shrunk = match self.origin.repeats {
             Some(true) => format!(
@@ -221,12 +244,30 @@ impl Finding {
         let more =
             (runs_with_it > 1).then(|| format!(", and in {} more", thousands(runs_with_it - 1)));
         fact("what", &(one_line(&self.summary) + &when))
+            + &fact("details", &one_line(self.details.as_deref().unwrap_or_default()))
             + &fact("needs", &self.needs())
             + &self.liberties()
             + &fact("with it", &self.also.join(", "))
             + &fact("found", &format!("in run {run}{}", more.unwrap_or_default()))
             + &fact("shrunk", &shrunk)
             + &fact("setup", &self.setup)
+            + &fact("nodes", &self.legend())
+            + &fact("note", self.caveat())
+    }
+
+    fn legend(&self) -> String {
+        let named = |(node, host)| format!("{} is {host}", recorder::Plan::node_name(node));
+        Vec::from_iter(self.hosts.iter().enumerate().map(named)).join(", ")
+    }
+
+    fn caveat(&self) -> &'static str {
+        match self.name == TEST_FAILED && !self.faults.is_empty() {
+            true => {
+                "this need not be the server's fault, because many tests give up when a node is down. With --skip \
+                 test-failed, only assertions, histories and the final test decide"
+            }
+            false => "",
+        }
     }
 
     fn needs(&self) -> String {
@@ -241,6 +282,7 @@ impl Finding {
     fn liberties(&self) -> String {
         let line = |one: &Liberty| format!("{}: {} ({})", one.name(), one.effect(), one.taken_by());
         match self.origin.liberties.as_deref() {
+            Some([]) if self.faults.is_empty() => String::new(),
             Some([]) => {
                 fact("liberty", "none; it does not depend on the file system or the network")
             }
@@ -273,6 +315,7 @@ impl Finding {
         };
         let fault = |RecordedFault { fault, nodes, from_ns, to_ns, note }: &RecordedFault| {
             let length = seconds(to_ns.saturating_sub(*from_ns) as f64 / 1e9);
+            let nodes = with_host_names(nodes, &self.hosts);
             let text = format!("{fault} {nodes} for {length}: {}", one_line(note));
             paragraph(
                 &format!("  {:7.2} s  ", *from_ns as f64 / 1e9),
@@ -283,10 +326,12 @@ impl Finding {
         let log = |LogLine { node, line, text }: &LogLine| {
             format!("    {node}/log:{line:<4} {:.200}\n", one_line(text))
         };
+        let output = |line: &String| format!("    {:.200}\n", one_line(line));
         let history =
             (self.history.exit() == Exit::Violated).then(|| format!("\n{}", self.history.text()));
         self.facts()
             + &section("Faults", self.faults.iter().map(fault).collect())
+            + &section("Last output of the test", self.output.iter().map(output).collect())
             + &section("Logs at that time", self.logs.iter().map(log).collect())
             + &history.unwrap_or_default()
             + &next_steps::page(&self.page)
@@ -312,7 +357,9 @@ impl SearchReport {
             (self.faults.values().sum(), "fault"),
             (self.findings.len() as u64, "finding"),
         ];
-        numbers.map(|(number, noun)| counted(number, noun)).join(", ")
+        let shown =
+            numbers.into_iter().filter(|(number, noun)| *number > 0 || *noun != "operation");
+        Vec::from_iter(shown.map(|(number, noun)| counted(number, noun))).join(", ")
     }
 
     /// Says why the absence of findings means little.
@@ -320,9 +367,14 @@ impl SearchReport {
         let has_few_successes = self.ok * LEAST_SUCCESSES < self.operations
             || self.acknowledged_writes * LEAST_WRITES < self.ok
             || self.ok < self.runs * SUCCESSES_OF_A_RUN;
+        let of_test = self.test.as_ref();
+        let of_test = of_test
+            .and_then(|test| test.why_inconclusive(self.runs, self.operations, &self.assertions));
         if let Some(why) = self.stopped.filter(|_| self.runs < self.needed_runs) {
             Some(format!("{why} before run {} of {}", self.runs + 1, thousands(self.needed_runs)))
-        } else if has_few_successes {
+        } else if let Some(why) = of_test.or(self.assertions.why_inconclusive()) {
+            Some(why)
+        } else if has_few_successes && self.test.is_none() {
             let error =
                 self.refusals.as_ref().map(|all| format!("; a common error was `{}`", all.error));
             Some(format!("few operations succeeded{}", error.unwrap_or_default()))
@@ -352,7 +404,13 @@ impl SearchReport {
             NOT_EXPLORED.join(", and "),
             "all other runs: a search is a sample, and no proof".to_owned(),
         ];
-        [faults, reads, unread].into_iter().flatten().chain(always).collect()
+        let is_skipped = |name| self.skipped.get(name).is_some_and(|runs| *runs > 0);
+        let hidden = is_skipped(Anomaly::StaleRead.name()).then(|| {
+            "a lost write that looks like a stale read, because a later write has replaced it; a set shows every loss".to_owned()
+        });
+        let tests = self.test.as_ref().and_then(TestCoverage::not_checked);
+        let gaps = [faults, reads, unread, hidden, tests, self.assertions.not_checked()];
+        gaps.into_iter().flatten().chain(always).collect()
     }
 
     fn facts(&self) -> String {
@@ -374,9 +432,17 @@ impl SearchReport {
             .stopped_run
             .iter()
             .map(|path| format!("; the logs of that run are in {}", path.display()));
-        let kept = String::from_iter(kept);
+        let doing = self.stopped_while.iter().map(|activity| format!(" ({activity})"));
+        let kept = String::from_iter(doing.chain(kept));
+        let work = match &self.test {
+            Some(test) => test.facts(self.operations),
+            None => {
+                fact("operations", &format!("{all}, of which {ok} succeeded, with {writes} writes"))
+            }
+        };
         let mut text = fact("system", &one_line(&self.version))
-            + &fact("operations", &format!("{all}, of which {ok} succeeded, with {writes} writes"))
+            + &work
+            + &self.assertions.fact()
             + &fact("faults", &listed(&self.faults, thousands))
             + &fact(
                 "skipped",
@@ -388,7 +454,7 @@ impl SearchReport {
             + &fact("took", &took);
         text.extend(self.not_checked().iter().map(|gap| fact("not checked", gap)));
         text.extend(self.remarks.iter().map(|remark| fact("remark", &one_line(remark))));
-        text
+        text + &self.assertions.table()
     }
 
     pub(crate) fn outcome(&self) -> Outcome {
@@ -423,7 +489,7 @@ impl SearchReport {
         }
         let also = self.findings.iter().flat_map(|finding| &finding.also);
         let known = BTreeSet::from_iter(self.skipped.keys().chain(&names).chain(also).cloned());
-        let skip = format!("--skip {}", Vec::from_iter(known).join(","));
+        let skip = format!("--skip {}", shell_word(&Vec::from_iter(known).join(",")));
         outcome.details +=
             &next_steps::commands("To search for others, use another --out, and", &[skip]);
         outcome

@@ -5,3 +5,5 @@ pub(crate) mod cluster_search;
 pub(crate) mod drive;
 #[cfg(feature = "record")]
 pub(crate) mod record;
+#[cfg(feature = "record")]
+pub(crate) mod search_coverage;

@@ -6,23 +6,28 @@ use std::time::Duration;
 
 use linearize::Attention;
 use recorder::seeded::{Recipe, SeededRun};
-use recorder::{Progress, Recorded};
+use recorder::{Progress, Recorded, TestResult};
 use tempfile::TempDir;
 
+use super::JUDGING_TIME_LIMIT;
+use super::assertions::Assertions;
 use super::node_symptoms::{Nodes, RunMode};
 use super::runner::{Run, Runner};
 use super::symptoms::{self, Symptom};
-use super::{JUDGING_TIME_LIMIT, validation_plan};
 use crate::harness::args::RecordArgs;
 use crate::harness::output::cluster_search::RecordedFault;
 use crate::shared::args::Format;
+use crate::shared::output::formatting::shell_word;
 use crate::shared::runtime::command_context::Context;
 use crate::shared::runtime::error::{Exit, Failure};
 use crate::shared::runtime::waiting;
-use crate::traces::validate::{self, validate};
+use crate::traces::validate::{self, OwnModel, validate};
 
 /// A finding gets so much time for its report even after the time limit.
 const LEAST_JUDGING_TIME: Duration = Duration::from_secs(2);
+
+/// Time that a model has for each answer, as in `validate`.
+const MODEL_ANSWER_TIME: Duration = Duration::from_secs(10);
 
 /// What the files of a run show.
 pub(super) struct Diagnosis {
@@ -35,6 +40,10 @@ pub(super) struct Diagnosis {
     pub(super) has_broken_disk: bool,
     /// Why the run has no verdict, unless it has a symptom.
     pub(super) why_inconclusive: Option<String>,
+    pub(super) assertions: Assertions,
+    pub(super) test: Option<TestResult>,
+    /// Number of operations that were checked.
+    pub(super) operations: u64,
 }
 
 impl Diagnosis {
@@ -62,6 +71,32 @@ pub(super) struct Examined {
     pub(super) diagnosis: Diagnosis,
 }
 
+impl Examined {
+    /// Whether the run could have shown a fault of the system: it has written, or its test has judged something.
+    pub(super) fn is_telling(&self) -> bool {
+        let Diagnosis { test, assertions, operations, .. } = &self.diagnosis;
+        let Some(test) = test else { return self.progress.acknowledged_writes() > 0 };
+        let has_passed = test.failures.is_empty() && !test.passed.is_empty();
+        has_passed || test.has_passed_finally || assertions.has_checked || *operations > 0
+    }
+
+    /// Returns the number of operations of its clients, or of the history of its test.
+    pub(super) fn operations(&self) -> u64 {
+        match self.recipe.test {
+            None => self.recorded.counts.operations,
+            Some(_) => self.diagnosis.operations,
+        }
+    }
+}
+
+/// What `validate` says about a run.
+#[derive(Default)]
+struct HistoryVerdict {
+    symptoms: Vec<Symptom>,
+    why_inconclusive: Option<String>,
+    operations: u64,
+}
+
 /// Checks runs by the options of `record`.
 pub(super) struct Examiner<'a> {
     pub(super) context: &'a Context,
@@ -71,11 +106,37 @@ pub(super) struct Examiner<'a> {
 }
 
 impl Examiner<'_> {
-    pub(super) fn plan(&self, directory: &Path) -> Result<validate::Plan, Failure> {
-        let mut plan = validation_plan(self.context, self.args, directory)?;
+    /// Returns the plan for `validate`, or `None` if a test has left nothing to check.
+    pub(super) fn plan(
+        &self,
+        directory: &Path,
+        recipe: &Recipe,
+    ) -> Result<Option<validate::Plan>, Failure> {
+        let paths = match recipe.test {
+            None => vec![directory.to_owned()],
+            Some(_) => self.files_of_test(directory, recipe.nodes),
+        };
+        if paths.is_empty() {
+            return Ok(None);
+        }
+        let mut plan = validate::Plan::new(self.context, &self.args.judging, paths)?;
         plan.format = Format::Json;
         plan.time_limit = Some(waiting::at_most(JUDGING_TIME_LIMIT).max(LEAST_JUDGING_TIME));
-        Ok(plan)
+        if let Some(test) = &recipe.test {
+            plan.object.clone_from(&self.args.object);
+            let place = shell_word(&recipe.working_directory.to_string_lossy());
+            let script = test.model.iter().map(|model| format!("cd {place} && {model}"));
+            let words = script.flat_map(|script| ["sh".into(), "-c".into(), script.into()]);
+            plan.model = OwnModel::start(&Vec::from_iter(words), MODEL_ANSWER_TIME)?;
+        }
+        Ok(Some(plan))
+    }
+
+    fn files_of_test(&self, directory: &Path, nodes: usize) -> Vec<PathBuf> {
+        let history = Some(directory.join(recorder::TEST_HISTORY))
+            .filter(|path| path.metadata().is_ok_and(|about| about.len() > 0));
+        let logs = (0..nodes).map(|node| directory.join(recorder::Plan::node_name(node)));
+        history.into_iter().chain(logs.filter(|_| self.args.judging.protocol.is_some())).collect()
     }
 
     /// Returns the error and the files of a run that has not reached its end.
@@ -97,18 +158,21 @@ impl Examiner<'_> {
         recipe: &Recipe,
         log_sizes: &[recorder::seeded::LogSizes],
     ) -> Diagnosis {
-        let judged = self.runner.without_bar(|| self.check_history(directory));
-        let (mut symptoms, mut why_inconclusive) =
-            judged.unwrap_or_else(|failure| (Vec::new(), Some(failure.message)));
+        let judged = self.runner.without_bar(|| self.check_history(directory, recipe));
+        let HistoryVerdict { mut symptoms, mut why_inconclusive, operations } = judged
+            .unwrap_or_else(|failure| HistoryVerdict {
+                why_inconclusive: Some(failure.message),
+                ..HistoryVerdict::default()
+            });
         let mode = if recipe.is_of_search() { RunMode::Search } else { RunMode::Deterministic };
         let (nodes, wanted) = (Nodes::read(directory, mode, log_sizes), &self.args.findings);
-        let has_broken_disk = nodes.has_broken_disk();
+        let (has_broken_disk, test) = (nodes.has_broken_disk(), nodes.test().cloned());
         let has_to_serve = mode == RunMode::Search && !nodes.has_abort() && !has_broken_disk;
         if let Some(why) = nodes.why_none_was_read().filter(|_| has_to_serve) {
             why_inconclusive = Some(format!("no node has served all keys in the end ({why})"));
         }
         for symptom in nodes.symptoms(&wanted.alarm) {
-            match symptom.is_certain || symptom.is_among(&wanted.skip) {
+            match symptom.is_certain || symptom.is_among(&wanted.skipped()) {
                 true => symptoms.push(symptom),
                 false => why_inconclusive = Some(format!("{}: {}", symptom.name, symptom.summary)),
             }
@@ -116,20 +180,35 @@ impl Examiner<'_> {
         Diagnosis {
             unread: nodes.unread(),
             faults: nodes.faults,
+            assertions: nodes.assertions,
             symptoms,
             has_broken_disk,
             why_inconclusive,
+            test,
+            operations,
         }
     }
 
-    fn check_history(&self, directory: &Path) -> Result<(Vec<Symptom>, Option<String>), Failure> {
-        let mut plan = self.plan(directory)?;
+    fn check_history(&self, directory: &Path, recipe: &Recipe) -> Result<HistoryVerdict, Failure> {
+        let Some(mut plan) = self.plan(directory, recipe)? else {
+            return Ok(HistoryVerdict::default());
+        };
         plan.attention = Arc::clone(&self.attention);
         let validation = validate(&plan)?;
         let (outcome, report) = validation.report();
+        let judged = validation.last.as_ref().map(|recording| &*recording.judged);
+        let mut symptoms = symptoms::of_history(&outcome, &report, judged);
+        if recipe.test.is_some() {
+            // A test has chosen its own clock.
+            symptoms.iter_mut().for_each(|symptom| symptom.at = None);
+        }
         let mut checks = outcome.checks.iter();
         let open =
             checks.find(|check| matches!(check.verdict, Some(Exit::Inconclusive | Exit::Failed)));
-        Ok((symptoms::of_history(&outcome, &report), open.map(|check| check.summary.clone())))
+        Ok(HistoryVerdict {
+            symptoms,
+            why_inconclusive: open.map(|check| check.summary.clone()),
+            operations: judged.map_or(0, |judged| judged.history().operations.len() as u64),
+        })
     }
 }

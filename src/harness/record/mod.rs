@@ -1,10 +1,12 @@
 //! `record`: runs clients and faults against a cluster, and records what the clients see.
 
+mod assertions;
 mod credentials;
 pub(crate) mod demonstration_runs;
 mod examiner;
 mod node_logs;
 mod node_symptoms;
+mod own_commands;
 mod plan;
 mod progress;
 pub(crate) mod replay;
@@ -12,6 +14,7 @@ mod report;
 mod runner;
 mod search;
 mod symptoms;
+mod test_symptoms;
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -53,10 +56,11 @@ pub(crate) fn run(context: &Context, args: &RecordArgs) -> Result<Exit, Failure>
     if args.cost {
         return cost(args);
     }
+    let args = &own_commands::with_procfile(args)?;
     let program = Program::new(args.client.clone(), args.node_command.clone());
     let systems = all_systems(context.systems, &program);
     let system = args.system.as_deref().map(|name| named(&systems, name)).transpose()?;
-    check_own_servers(args, system)?;
+    own_commands::check(args, system)?;
     match (args.demonstrations, system) {
         (None, Some(system)) if args.search.is_wanted => search::run(context, args, system),
         (None, Some(system)) => record(context, args, system),
@@ -71,27 +75,6 @@ pub(crate) fn run(context: &Context, args: &RecordArgs) -> Result<Exit, Failure>
             )
         }
     }
-}
-
-fn check_own_servers(args: &RecordArgs, system: Option<&dyn System>) -> Result<(), Failure> {
-    let has_nodes = args.node_command.is_some();
-    let message = if !args.client.is_empty()
-        && args.system.as_deref() != Some(Program::default().name())
-    {
-        "a client after -- is only for the system `command`"
-    } else if has_nodes && !system.is_some_and(System::takes_own_servers) {
-        "--node-command is only for the system `command`, and for the protocols of etcd and redis"
-    } else if has_nodes && !args.set.is_empty() {
-        "--set does not reach the servers of --node-command; put their settings into that command"
-    } else if args.join_command.is_some()
-        && !has_nodes
-        && system.and_then(System::node_command).is_none()
-    {
-        "--join-command needs --node-command"
-    } else {
-        return Ok(());
-    };
-    Err(Failure::new(Kind::Usage, message))
 }
 
 /// Returns a watch that the first Ctrl-C stops, as it stops `judging`.
@@ -155,7 +138,7 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
     let (mut outcome, of_history) = validation.report();
     let nodes = Nodes::read(&directory, mode, &[]);
     let mut symptoms = nodes.symptoms(&args.findings.alarm);
-    symptoms.retain(|symptom| !symptom.is_among(&args.findings.skip));
+    symptoms.retain(|symptom| !symptom.is_among(&args.findings.skipped()));
     symptoms::add_to(&mut outcome, &symptoms, nodes.not_checked());
     let page = || Ok(validate::page(&judging, &validation, true));
     let validated = Validated { outcome, report: of_history, page: &page };

@@ -1,12 +1,15 @@
-//! Finds what is wrong with the nodes of a recording, whatever its history: crashes, alarms, and a lack of service.
+//! Finds what is wrong with the nodes of a recording, whatever its history: crashes, alarms, broken assertions, failed
+//! tests, and a lack of service.
 
 use std::path::Path;
 
-use recorder::{ABORT, DIED_OF, Fault, FinalReads, Plan};
+use recorder::{ABORT, DIED_OF, Fault, FinalReads, Plan, TestResult};
 use serde::Deserialize;
 
+use super::assertions::Assertions;
 use super::node_logs::{ExitMessage, NodeLogs};
-use super::symptoms::{ALARM, Symptom, lines};
+use super::symptoms::{ALARM, Symptom, distinct, lines};
+use super::test_symptoms;
 use crate::harness::output::cluster_search::RecordedFault;
 
 /// Number of a message's words that its name has.
@@ -38,6 +41,7 @@ struct Description {
     planned_seconds: f64,
     node_commands: Vec<Vec<String>>,
     final_reads: Option<FinalReads>,
+    test: Option<TestResult>,
 }
 
 /// The parts of a line of the history that say whether an operation has succeeded, and when it began.
@@ -54,6 +58,7 @@ pub(super) struct Nodes<'a> {
     description: Description,
     /// The faults, and the ends of nodes, in the order of their beginnings.
     pub(super) faults: Vec<RecordedFault>,
+    pub(super) assertions: Assertions,
 }
 
 impl<'a> Nodes<'a> {
@@ -73,7 +78,12 @@ impl<'a> Nodes<'a> {
             mode,
             description: serde_json::from_slice(&text).unwrap_or_default(),
             faults,
+            assertions: Assertions::read(directory),
         }
+    }
+
+    pub(super) fn test(&self) -> Option<&TestResult> {
+        self.description.test.as_ref()
     }
 
     /// `alarms` has the texts that the user does not want to see in a log.
@@ -83,13 +93,13 @@ impl<'a> Nodes<'a> {
         // A node that has ended explains a lack of service, and so does a broken disk.
         let has_to_serve = aborts.is_empty() && !self.has_broken_disk();
         let service = if has_to_serve { self.lack_of_service() } else { Vec::new() };
-        let mut all: Vec<Symptom> = Vec::new();
-        for symptom in [aborts, self.alarms(alarms), service].concat() {
-            if all.iter().all(|known| known.name != symptom.name) {
-                all.push(symptom);
-            }
-        }
-        all
+        let unreadable = self.assertions.unreadable.iter().map(|why| Symptom {
+            is_certain: false,
+            ..Symptom::new("unreadable-assertion", why.clone())
+        });
+        let assertions = self.assertions.broken.iter().cloned().chain(unreadable).collect();
+        let of_test = self.test().map(test_symptoms::of).unwrap_or_default();
+        distinct([assertions, aborts, self.alarms(alarms), service, of_test].concat())
     }
 
     pub(super) fn has_abort(&self) -> bool {
@@ -117,8 +127,8 @@ impl<'a> Nodes<'a> {
     pub(super) fn not_checked(&self) -> Option<&'static str> {
         let has_started_nodes = !self.description.node_commands.is_empty();
         (self.mode == RunMode::RealTime && has_started_nodes).then_some(
-            "crashes of child processes that live for under 0.2 s, or of any before Linux 6.15; \
-             --deterministic notices them",
+            "crashes of child processes that live for under 0.2 s, or of any before Linux 6.15, and the \
+             assertions of an SDK; --deterministic notices them",
         )
     }
 
@@ -140,12 +150,12 @@ impl<'a> Nodes<'a> {
             (None, Some(_)) => format!("{}: {how}", fault.nodes),
             (None, None) => format!("{} {how}: it logged nothing", fault.nodes),
         };
+        let name = name_of(ABORT, words.as_deref().or(signal).unwrap_or("it logged nothing"));
         Symptom {
-            name: name_of(ABORT, words.as_deref().or(signal).unwrap_or("it logged nothing")),
-            summary,
             at: Some(fault.from_ns),
             line: last.map(|ExitMessage { line, .. }| (node, line)),
             is_certain: is_crash || self.mode != RunMode::RealTime,
+            ..Symptom::new(&name, summary)
         }
     }
 

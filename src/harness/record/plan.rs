@@ -4,10 +4,10 @@
 use std::time::Duration;
 
 use consistency::workloads;
-use recorder::seeded::{Liberty, Parameter, Recipe, SearchSpace};
+use recorder::seeded::{Liberty, Parameter, Recipe, SearchSpace, TestSuite};
 use recorder::{
     Demonstration, Fault, FaultPattern, Object, Plan, ReadMode, Schedule, Sessions, System,
-    TRANSACTIONS, Target, TransactionKeys, Watcher,
+    TRANSACTIONS, Target, Test, TransactionKeys, Watcher,
 };
 use registry::NETWORKS;
 
@@ -73,6 +73,7 @@ pub(super) fn space<'a>(
     system: &'a dyn System,
     args: &RecordArgs,
     recipe: Recipe,
+    tests: Option<TestSuite>,
 ) -> Result<SearchSpace<'a>, Failure> {
     let has_schedule = args.schedule.is_some() || args.network.is_some();
     let choices = [
@@ -88,7 +89,7 @@ pub(super) fn space<'a>(
         (Parameter::Schedule, has_schedule),
     ];
     let is_ready_made = args.demo.is_some() || args.bug.is_some();
-    let mut space = SearchSpace::new(system, recipe);
+    let mut space = SearchSpace::new(system, recipe, tests);
     space.fixed.extend(
         choices.iter().filter(|(_, is_set)| *is_set || is_ready_made).map(|(choice, _)| choice),
     );
@@ -215,6 +216,9 @@ pub(super) fn plan(system: &dyn System, args: &RecordArgs) -> Result<(Plan, Vec<
         watchers: watchers(system, args, demo)?,
         settings: settings(system, args, demo)?,
         node_command: args.node_command.clone(),
+        hosts: args.hosts.clone(),
+        // Each run of the search draws its own commands.
+        test: args.tests.test.as_ref().map(|_| Test::default()),
         join_command: args.join_command.clone(),
         secret_variables: args.env.clone(),
         clients_move: clients_move(system, args),
@@ -299,6 +303,10 @@ fn object(
     args: &RecordArgs,
     demo: Option<&Demonstration>,
 ) -> Result<Object, Failure> {
+    if args.tests.test.is_some() {
+        // The option is about the history of the test.
+        return Ok(system.objects()[0]);
+    }
     let level = counted_level(args);
     let has_level = |object: &Object| {
         let levels =
@@ -357,7 +365,9 @@ fn fault_kinds(system: &dyn System, args: &RecordArgs) -> Result<Vec<Fault>, Fai
         let is_ours = args.endpoints.is_empty() && !system.faults().is_empty();
         let commanded =
             if args.fault_command.is_some() { vec![Fault::Command] } else { Vec::new() };
-        return Ok(if is_ours { system.defaults().faults.to_vec() } else { commanded });
+        let mut usual = system.defaults().faults.to_vec();
+        usual.retain(|fault| !fault.needs_clients() || args.tests.test.is_none());
+        return Ok(if is_ours { usual } else { commanded });
     }
     let mut kinds = Vec::new();
     for name in args.faults.iter().filter(|name| *name != "none") {
@@ -391,6 +401,9 @@ fn check_fault(system: &dyn System, plan: &Plan, fault: Fault) -> Result<(), Fai
     if fault == Fault::Command && plan.fault_command.is_none() {
         return Err(usage("a fault of the kind `command` needs a --fault-command"));
     }
+    if fault.needs_clients() && plan.test.is_some() {
+        return Err(usage(format!("the fault `{}` cannot be used with --test", fault.name())));
+    }
     if (!plan.endpoints.is_empty() || system.faults().is_empty()) && fault != Fault::Command {
         let what = "a cluster that already runs can only have the faults of the kind `command`, \
                     which --fault-command causes";
@@ -399,7 +412,7 @@ fn check_fault(system: &dyn System, plan: &Plan, fault: Fault) -> Result<(), Fai
     }
     let is_offered = fault == Fault::Command && !system.is_embedded() || system.supports(fault);
     if !is_offered {
-        let known = fault_names(system);
+        let known = fault_names(system, plan.test.is_some());
         return Err(usage(format!(
             "{} does not support the fault `{}`, but only {}",
             system.name(),

@@ -63,7 +63,7 @@ struct Runs {
     /// Why the first run without a verdict has none.
     undecided: Option<String>,
     #[serde(skip)]
-    acknowledged_writes: u64,
+    is_telling: bool,
 }
 
 impl Runs {
@@ -71,7 +71,7 @@ impl Runs {
         self.runs += 1;
         self.findings = findings(&run.diagnosis, args);
         self.undecided = self.undecided.take().or(run.diagnosis.why_inconclusive.clone());
-        self.acknowledged_writes += run.progress.acknowledged_writes();
+        self.is_telling |= run.is_telling();
     }
 
     /// Runs the same faults with other seeds, until one has a finding.
@@ -85,7 +85,10 @@ impl Runs {
             examiner.runner.show(format!("the same faults in {}", counted(self.runs, "run")));
             Ok((!self.findings.is_empty()).then_some(()))
         })?;
-        let no_writes = (self.acknowledged_writes == 0).then_some("no write has succeeded");
+        let no_writes = (!self.is_telling).then_some(match recipe.test {
+            None => "no write has succeeded",
+            Some(_) => "the test has never passed, and nothing else was checked",
+        });
         let stopped = waiting::why_over().filter(|_| self.runs <= OTHER_SEEDS);
         self.undecided = self.undecided.take().or(stopped.or(no_writes).map(str::to_owned));
         Ok(())
@@ -96,7 +99,7 @@ fn findings(diagnosis: &Diagnosis, args: &RecordArgs) -> Vec<Symptom> {
     diagnosis
         .symptoms
         .iter()
-        .filter(|symptom| !symptom.is_among(&args.findings.skip))
+        .filter(|symptom| !symptom.is_among(&args.findings.skipped()))
         .cloned()
         .collect()
 }
@@ -138,7 +141,7 @@ pub(crate) fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure>
         schema: SCHEMA,
         directory: args.file.display().to_string(),
         same: replayed.is_same(),
-        operations: again.recorded.counts.operations,
+        operations: again.operations(),
         comparison: replayed,
         runs,
     };
@@ -193,6 +196,7 @@ fn outcome(report: &ReplayReport) -> Outcome {
     let ReplayReport { directory: place, comparison: replayed, runs, operations, .. } = report;
     let (is_same, all) = (replayed.is_same(), counted(runs.runs, "run"));
     let comparison = match is_same {
+        true if *operations == 0 => "the replay was the same".to_owned(),
         true => format!("the replay was the same, with {}", counted(*operations, "operation")),
         false => "the replay differs from the recording".to_owned(),
     };
@@ -210,7 +214,9 @@ fn outcome(report: &ReplayReport) -> Outcome {
         (None, None) => (if is_same { Exit::Holds } else { Exit::Inconclusive }, comparison),
     };
     let finding = |symptom: &Symptom| {
+        let lines = symptom.details.iter().chain(&symptom.output);
         fact("finding", &format!("{}: {}", symptom.name, one_line(&symptom.summary)))
+            + &String::from_iter(lines.map(|line| fact("", &one_line(line))))
     };
     let mut outcome =
         Outcome::new(format!("{place}: {headline}"), runs.findings.iter().map(finding).collect());

@@ -1,13 +1,13 @@
 //! Records runs on all cores, and hands them over in their order, so that no result depends on the number of cores.
 
-use std::cell::Cell;
+use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::io::IsTerminal;
 use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
 use std::sync::mpsc::channel;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use indicatif::{ProgressBar, ProgressStyle};
 use recorder::seeded::{Recipe, SeededRun};
@@ -16,12 +16,16 @@ use tempfile::TempDir;
 
 use crate::harness::output::record::print_line;
 use crate::shared::files;
+use crate::shared::output::formatting::counted;
 use crate::shared::progress::REFRESH;
 use crate::shared::runtime::error::Failure;
 use crate::shared::runtime::waiting;
 
-/// Time between two lines about the progress, if stderr is no terminal.
+/// Longest time between two lines about the progress, if stderr is no terminal.
 const LINE_EVERY: Duration = Duration::from_secs(30);
+
+/// Time of the first such line. The next ones come after twice the time so far, so that a slow start shows early.
+const FIRST_LINE: Duration = Duration::from_secs(2);
 
 /// Number of runs for each thread that may wait on the disk for an earlier one.
 const MOST_WAITING: usize = 16;
@@ -39,7 +43,11 @@ pub(super) struct Runner<'a> {
     directory: &'a Path,
     threads: usize,
     bar: ProgressBar,
-    last_line: Cell<Instant>,
+    /// The time after the beginning at which the next line is due.
+    next_line: Cell<Duration>,
+    state: RefCell<String>,
+    /// What the earliest run that has not ended was last seen doing.
+    pub(super) activity: RefCell<String>,
     /// The files of the earliest run that Ctrl-C or the time limit has kept from its verdict.
     pub(super) stopped: Cell<Option<TempDir>>,
 }
@@ -54,18 +62,28 @@ impl Runner<'_> {
             directory,
             threads,
             bar,
-            last_line: Cell::new(Instant::now()),
+            next_line: Cell::new(FIRST_LINE),
+            state: RefCell::default(),
+            activity: RefCell::default(),
             stopped: Cell::new(None),
         }
     }
 
     /// Shows the state of the search.
     pub(super) fn show(&self, state: String) {
-        if self.last_line.get().elapsed() >= LINE_EVERY && !std::io::stderr().is_terminal() {
-            self.last_line.set(Instant::now());
-            self.announce(&state);
+        self.state.replace(state);
+    }
+
+    /// Shows that state, and what a run is doing.
+    fn refresh(&self, run: &Progress) {
+        self.activity.replace(activity_of(run));
+        let line = format!("{}; now {}", self.state.borrow(), self.activity.borrow());
+        let now = self.bar.elapsed();
+        if now >= self.next_line.get() && !std::io::stderr().is_terminal() {
+            self.next_line.set(now + now.min(LINE_EVERY));
+            self.announce(&line);
         }
-        self.bar.set_message(state);
+        self.bar.set_message(line);
     }
 
     /// Prints a line that stays.
@@ -117,7 +135,7 @@ impl Runner<'_> {
                     running.0.remove(&number);
                     waiting.insert(number, run);
                 }
-                self.bar.tick();
+                running.0.values().next().inspect(|run| self.refresh(run));
             }
             Ok(None)
         });
@@ -126,6 +144,16 @@ impl Runner<'_> {
             self.stopped.set(waiting.pop_first().map(|(_, run)| run.folder));
         }
         found
+    }
+}
+
+fn activity_of(run: &Progress) -> String {
+    let (status, operations) = (run.status(), run.counts().operations);
+    match (status.is_empty(), operations) {
+        (true, 0) => "starting".to_owned(),
+        (false, 0) => status,
+        (true, _) => format!("at {}", counted(operations, "operation")),
+        (false, _) => format!("{status}, after {}", counted(operations, "operation")),
     }
 }
 

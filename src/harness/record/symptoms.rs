@@ -1,17 +1,19 @@
 //! What can be wrong with a run, and what its history shows of that. Two runs have the same finding if a symptom has
 //! the same name in both.
 
+use std::collections::BTreeSet;
 use std::fs::File;
 use std::io::{BufRead, BufReader};
 use std::path::Path;
 
+use explanations::Anomaly;
 use serde::{Deserialize, Serialize};
 
 use crate::shared::output::formatting::{BOLD, fact};
 use crate::shared::output::outcome::{Check, Outcome};
 use crate::shared::output::style::one_line;
 use crate::shared::runtime::error::Exit;
-use crate::traces::output::{Evidence, ValidationReport};
+use crate::traces::output::{Evidence, Judged, NamedViolation, ValidationReport};
 
 /// The beginning of the names of symptoms that a node has logged.
 pub(super) const ALARM: &str = "alarm";
@@ -30,16 +32,24 @@ pub(super) struct Symptom {
     /// False if a correct system can show it, too.
     #[serde(rename = "certain")]
     pub(super) is_certain: bool,
+    /// What an assertion says about its failure, in JSON.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) details: Option<String>,
+    /// The last lines of a test that has failed.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub(super) output: Vec<String>,
 }
 
 impl Symptom {
     pub(super) fn new(name: &str, summary: String) -> Symptom {
-        Symptom { name: name.to_owned(), summary, at: None, line: None, is_certain: true }
+        let (name, output) = (name.to_owned(), Vec::new());
+        Symptom { name, summary, at: None, line: None, is_certain: true, details: None, output }
     }
 
     /// Whether a value of `--skip` means this symptom.
     pub(super) fn is_named(&self, name: &str) -> bool {
-        self.name == name || [recorder::ABORT, ALARM].contains(&name) && self.name.starts_with(name)
+        let kind = self.name.split_once('-').map(|(kind, _)| kind);
+        self.name == name || [recorder::ABORT, ALARM].contains(&name) && kind == Some(name)
     }
 
     pub(super) fn is_among(&self, skipped: &[String]) -> bool {
@@ -51,20 +61,24 @@ pub(super) fn lines(path: &Path) -> impl Iterator<Item = String> + use<> {
     File::open(path).into_iter().flat_map(|file| BufReader::new(file).lines().map_while(Result::ok))
 }
 
-/// Returns the violations that `validate` has found.
-pub(super) fn of_history(outcome: &Outcome, report: &ValidationReport) -> Vec<Symptom> {
+/// Returns the violations that `validate` has found, each by the name of what has happened if it has one.
+pub(super) fn of_history(
+    outcome: &Outcome,
+    report: &ValidationReport,
+    judged: Option<&dyn Judged>,
+) -> Vec<Symptom> {
     let recording = report.worst_recording();
     let broken = recording.map_or(&[][..], |recording| &recording.survey.findings);
+    let (mut all, named_class) = judged.map(named).unwrap_or_default();
     let operations = match recording.map(|recording| &recording.evidence) {
         Some(Evidence::Operations(single)) => single.core.as_ref().map(|core| &core.operations),
-        Some(Evidence::Anomalies(counted)) => {
-            counted.anomalies.iter().find(|one| !one.allowed).map(|one| &one.operations)
-        }
-        Some(Evidence::Transactions(_)) | None => None,
+        _ => None,
     };
     let violated = outcome.checks.iter().filter(|check| check.verdict == Some(Exit::Violated));
-    let others = violated.filter(|check| broken.iter().all(|one| one.breaks != check.class));
-    let mut all = Vec::from_iter(others.map(|Check { class, name, summary, .. }| {
+    let others = violated.filter(|check| {
+        broken.iter().all(|one| one.breaks != check.class) && named_class != Some(&check.class)
+    });
+    all.extend(others.map(|Check { class, name, summary, .. }| {
         let verdict = summary.trim_start_matches(name).trim_start_matches([':', ' ']);
         let at = operations
             .into_iter()
@@ -77,9 +91,34 @@ pub(super) fn of_history(outcome: &Outcome, report: &ValidationReport) -> Vec<Sy
         at: one.rows.iter().filter_map(|row| time_of(&row.file, row.line)).max(),
         ..Symptom::new(one.breaks, format!("breaks {}", one.breaks))
     }));
-    // Later violations tend to follow from the first.
+    // Later violations tend to follow from the first. But a stale read may be harmless, and a loss never is.
     all.sort_by_key(|symptom| symptom.at.unwrap_or(u64::MAX));
+    let place = |anomaly: Anomaly| all.iter().position(|symptom| symptom.name == anomaly.name());
+    if let (Some(stale), Some(lost)) = (place(Anomaly::StaleRead), place(Anomaly::LostWrite)) {
+        all.swap(stale.min(lost), lost);
+    }
     all
+}
+
+/// Returns the violations of a history that have names, and its level if they include the one of its verdict.
+fn named(judged: &dyn Judged) -> (Vec<Symptom>, Option<&'static str>) {
+    let (history, violations) = (judged.history(), judged.named_violations());
+    let level = violations.iter().any(|one| one.is_main).then(|| judged.verdict().level);
+    let time = |place: &u32| {
+        time_of(history.file_of(*place as usize)?, history.operations[*place as usize].line)
+    };
+    let symptoms =
+        violations.into_iter().map(|NamedViolation { name, sentence, operations, .. }| {
+            let last = operations.iter().max_by_key(|at| history.operations[**at as usize].call);
+            Symptom { at: last.and_then(time), ..Symptom::new(&name, sentence) }
+        });
+    (distinct(symptoms), level)
+}
+
+/// Keeps the first symptom of each name.
+pub(super) fn distinct(symptoms: impl IntoIterator<Item = Symptom>) -> Vec<Symptom> {
+    let mut names = BTreeSet::new();
+    symptoms.into_iter().filter(|symptom| names.insert(symptom.name.clone())).collect()
 }
 
 /// The times in a line of a recording: an operation has the first, and a notification the second.
@@ -104,6 +143,7 @@ pub(super) fn add_to(outcome: &mut Outcome, symptoms: &[Symptom], gap: Option<&s
         let verdict = if symptom.is_certain { Exit::Violated } else { Exit::Inconclusive };
         let summary = format!("{}: {}", symptom.name, one_line(&symptom.summary));
         facts += &fact(if symptom.is_certain { "finding" } else { "undecided" }, &summary);
+        facts += &fact("details", &one_line(symptom.details.as_deref().unwrap_or_default()));
         let check = Check {
             summary,
             names_subject: true,

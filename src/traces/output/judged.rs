@@ -42,6 +42,9 @@ pub(crate) trait Judged {
     fn judgement(&self) -> Option<&Judgement> {
         None
     }
+    /// Returns the violations that have names, such as `lost-write`.
+    #[cfg(feature = "record")]
+    fn named_violations(&self) -> Vec<super::NamedViolation>;
     /// Returns the end of the report, which shows a violation.
     fn evidence(&self) -> String;
     /// Returns the fields for the JSON. `level` is the level or the guarantee that the headline is about.
@@ -63,7 +66,7 @@ pub(crate) trait Judged {
 pub(crate) struct Verdict {
     pub(super) exit: Exit,
     /// The level or the guarantee.
-    pub(super) level: &'static str,
+    pub(crate) level: &'static str,
     /// The verdict in JSON, such as `not-linearizable`.
     pub(super) name: &'static str,
     /// The verdict in a few words, such as `breaks serializable`.

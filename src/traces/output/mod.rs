@@ -5,6 +5,8 @@ mod account;
 pub(crate) mod contradiction_explanation;
 mod joined;
 mod judged;
+#[cfg(feature = "record")]
+mod named;
 mod operations;
 mod recording;
 mod remarks;
@@ -22,6 +24,8 @@ pub(crate) use joined::Joined;
 pub(crate) use judged::Judged;
 #[cfg(feature = "explore")]
 pub(crate) use judged::WORDS;
+#[cfg(feature = "record")]
+pub(crate) use named::NamedViolation;
 pub(crate) use operations::Operations;
 pub(crate) use recording::Recording;
 #[cfg(feature = "record")]

@@ -148,6 +148,11 @@ impl Judged for Operations {
         Some(&self.judgement)
     }
 
+    #[cfg(feature = "record")]
+    fn named_violations(&self) -> Vec<super::NamedViolation> {
+        self.named()
+    }
+
     fn evidence(&self) -> String {
         let Operations { history, judgement, remarks, .. } = self;
         let mut text = String::new();

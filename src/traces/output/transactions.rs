@@ -139,6 +139,11 @@ impl Judged for Transactions {
             .collect()
     }
 
+    #[cfg(feature = "record")]
+    fn named_violations(&self) -> Vec<super::NamedViolation> {
+        self.named()
+    }
+
     fn evidence(&self) -> String {
         let main = self.report.main_finding(self.options.level);
         main.map(|one| self.argument(one) + &self.further(one)).unwrap_or_default() + &self.levels()

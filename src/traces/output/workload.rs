@@ -47,7 +47,7 @@ pub(super) fn losses(history: &History, report: &WorkloadReport) -> String {
 }
 
 /// Whether the last reads count as final, although nothing says that the system had settled.
-fn takes_last_reads(history: &History, report: &WorkloadReport) -> bool {
+pub(super) fn takes_last_reads(history: &History, report: &WorkloadReport) -> bool {
     let is_unmarked = history.workload_end.is_none() && !report.options.has_final_reads;
     is_unmarked && report.options.level == Level::Eventual && report.final_reads > 0
 }
@@ -111,6 +111,11 @@ impl Judged for Workload {
             report.options.object == workloads::Object::Bank && history.is_initial_assumed;
         let total = is_assumed.then_some("the total is taken from the reads; --initial states it");
         [unmarked, overdrawn, total].into_iter().flatten().map(str::to_owned).collect()
+    }
+
+    #[cfg(feature = "record")]
+    fn named_violations(&self) -> Vec<super::NamedViolation> {
+        self.named()
     }
 
     fn evidence(&self) -> String {

@@ -91,7 +91,7 @@ impl Drop for OwnModel {
 
 fn of_kit() -> io::Result<LineProcess> {
     #[cfg(unix)]
-    return LineProcess::of_parent(std::os::fd::AsFd::as_fd(&io::stdin()));
+    return LineProcess::of_socket(std::os::fd::AsFd::as_fd(&io::stdin()));
     #[cfg(not(unix))]
     Err(io::ErrorKind::Unsupported.into())
 }

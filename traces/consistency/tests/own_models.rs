@@ -70,7 +70,7 @@ fn by_model<T: Recorded>(history: &History, options: &JudgeOptions<'_>) -> Answe
     let (ours, theirs) = UnixStream::pair().unwrap();
     std::thread::scope(|scope| {
         scope.spawn(|| serve(&object, &entries, &theirs));
-        let process = LineProcess::of_parent({ ours }.as_fd()).unwrap();
+        let process = LineProcess::of_socket({ ours }.as_fd()).unwrap();
         let model = Arc::new(Model::new(process, Duration::from_secs(60)));
         let judge = ModelJudge::new(&model, &mut verbatim, options).unwrap();
         judge.judge(&verbatim, options).unwrap().answer

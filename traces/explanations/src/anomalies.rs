@@ -11,14 +11,59 @@ use crate::differences::shortened;
 /// Largest number of elements that are looked for in the whole history. Each takes a pass over it.
 const MOST_ELEMENTS: usize = 40;
 
-/// Returns a sentence such as "Stale read: n3 returned 1 after 2 was acknowledged." about the operation `last`, which
-/// contradicts the others in `core`. Of a register, it names only `preferred` ones. `None` if none of the names fits.
-pub(crate) fn sentence(
+/// A kind of violation that users know by name.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Anomaly {
+    /// A read has missed a change that may still exist.
+    StaleRead,
+    /// An acknowledged change is gone.
+    LostWrite,
+    /// An element has come out more often than it went in.
+    Duplicate,
+}
+
+impl Anomaly {
+    /// Returns the name of a finding with this anomaly.
+    pub fn name(self) -> &'static str {
+        match self {
+            Anomaly::StaleRead => "stale-read",
+            Anomaly::LostWrite => "lost-write",
+            Anomaly::Duplicate => "duplicate",
+        }
+    }
+
+    fn because(self, facts: String) -> Named {
+        let title = match self {
+            Anomaly::StaleRead => "Stale read",
+            Anomaly::LostWrite => "Lost write",
+            Anomaly::Duplicate => "Duplicate",
+        };
+        (self, format!("{title}: {facts}."))
+    }
+}
+
+/// An anomaly, with a sentence such as "Stale read: n3 returned 1 after 2 was acknowledged."
+pub type Named = (Anomaly, String);
+
+/// Looks for a lost write of a register in the whole history, whatever its first violation is. Returns it with the
+/// operation that shows it. Each operation takes a pass over the history, so this ends once `is_late`.
+pub fn any_lost_write(history: &History, is_late: &dyn Fn() -> bool) -> Option<(Named, u32)> {
+    let places = (0..history.operations.len() as u32).take_while(|_| !is_late());
+    let contradicted =
+        places.filter_map(|place| Some((place, Sources::of(history, place)?.overwriter(history)?)));
+    let mut named = contradicted
+        .filter_map(|(place, other)| Some((of_operation(history, place, &[other], &[])?, place)));
+    named.find(|((anomaly, _), _)| *anomaly == Anomaly::LostWrite)
+}
+
+/// Names what is wrong with the operation `last`, which contradicts the others in `core`. Of a register, the sentence has
+/// only `preferred` ones. `None` if none of the names fits.
+pub(crate) fn of_operation(
     history: &History,
     last: u32,
     preferred: &[u32],
     core: &[u32],
-) -> Option<String> {
+) -> Option<Named> {
     let of = |place: &u32| &history.operations[*place as usize];
     let own = of(&last);
     if history.is_verbatim() || !has_result(own) {
@@ -59,21 +104,23 @@ struct Object<'a> {
 
 impl Object<'_> {
     /// Describes that `own` has found a value of a register, although `other` had left a newer one.
-    fn overwritten_by(&self, other: &Operation) -> Option<String> {
+    fn overwritten_by(&self, other: &Operation) -> Option<Named> {
         let (who, old) = (self.who(), self.show(found_by(self.history, self.own)?));
         let Some(new) = written_by(self.history, other) else {
             let new = self.show(found_by(self.history, other)?);
-            return Some(format!("Stale read: {who} {old} after a read had returned {new}."));
+            return Some(
+                Anomaly::StaleRead.because(format!("{who} {old} after a read had returned {new}")),
+            );
         };
         let write = match other.function {
             Function::Delete => "a deletion".to_owned(),
             _ => self.show(new),
         };
         Some(match self.is_lost(other, new) {
-            true => format!(
-                "Lost write: {write} was acknowledged, but then {who} {old}, and no later operation saw the write."
-            ),
-            false => format!("Stale read: {who} {old} after {write} was acknowledged."),
+            true => Anomaly::LostWrite.because(format!(
+                "{write} was acknowledged, but then {who} {old}, and no later operation saw the write"
+            )),
+            false => Anomaly::StaleRead.because(format!("{who} {old} after {write} was acknowledged")),
         })
     }
 
@@ -84,14 +131,16 @@ impl Object<'_> {
         let last_seen = sightings.chain([write]).max_by_key(|one| one.call).unwrap_or(write);
         let later = || self.operations.iter().filter(|one| last_seen.precedes(one));
         let is_built_on = written_by(self.history, self.own).is_some();
-        let is_own_write = self.own.node.is_some() && self.own.node == write.node;
+        // One of several nodes may pass a write on, and then answer from a copy that lags.
+        let mut served = self.operations.iter().filter(|one| has_result(one));
+        let is_only_node = self.own.node.is_some() && served.all(|one| one.node == self.own.node);
         let is_other_witness = |one: &Operation| match self.own.node {
             Some(_) => one.node != self.own.node,
             None => one.process != self.own.process,
         };
         let stays_old = later().any(|one| is_other_witness(one))
             && later().all(|one| one.function == Function::Read && found(one) == found(self.own));
-        (is_built_on || is_own_write || stays_old) && !self.own.precedes(last_seen)
+        (is_built_on || is_only_node || stays_old) && !self.own.precedes(last_seen)
     }
 
     /// Returns an element that `own` has returned, and that it may not have been the first to return.
@@ -103,7 +152,7 @@ impl Object<'_> {
         self.history.names.list(list).iter().copied().find(|element| !seen.insert(*element))
     }
 
-    fn duplicate(&self, element: Value) -> Option<String> {
+    fn duplicate(&self, element: Value) -> Option<Named> {
         let so_far = || self.operations.iter().filter(|one| one.call <= self.own.end());
         let returned = match takes(self.own) {
             true => so_far().filter(|one| takes(one)).map(|one| self.count(one, element)).sum(),
@@ -121,12 +170,13 @@ impl Object<'_> {
         });
         (returned > 1 && supplies.count() == 1).then(|| {
             let element = self.show(element);
-            format!("Duplicate: {element} was added once, but was returned {returned} times.")
+            Anomaly::Duplicate
+                .because(format!("{element} was added once, but was returned {returned} times"))
         })
     }
 
     /// Describes that `own` lacks the element of an acknowledged `add`, which nobody can have removed.
-    fn missing(&self, add: &Operation) -> Option<String> {
+    fn missing(&self, add: &Operation) -> Option<Named> {
         let element = add.argument;
         let is_whole = match self.own.function {
             Function::Contains => self.own.argument == element,
@@ -147,14 +197,14 @@ impl Object<'_> {
         let (is_back, element) =
             (later.any(|one| self.count(one, element) > 0), self.show(element));
         match is_back {
-            false => Some(format!(
-                "Lost write: {element} was acknowledged, but is missing afterwards, and never comes back."
-            )),
+            false => Some(Anomaly::LostWrite.because(format!(
+                "{element} was acknowledged, but is missing afterwards, and never comes back"
+            ))),
             true if takes(self.own) => None,
-            true => Some(format!(
-                "Stale read: {} a result without {element}, after {element} was acknowledged.",
+            true => Some(Anomaly::StaleRead.because(format!(
+                "{} a result without {element}, after {element} was acknowledged",
                 self.who()
-            )),
+            ))),
         }
     }
 

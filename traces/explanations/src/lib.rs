@@ -26,6 +26,7 @@ mod differences;
 mod short_reason;
 mod workloads;
 
+pub use anomalies::{Anomaly, any_lost_write};
 pub use core_search::{explain, summary};
 pub use short_reason::{Describe, Row, ShortReason};
 pub use workloads::WorkloadWords;

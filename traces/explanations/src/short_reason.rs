@@ -23,6 +23,8 @@ pub struct ShortReason {
     pub rows: Vec<Row>,
     /// Index of the first operation whose return leaves no order. `None` if there was no time to find it.
     pub first_unexplained: Option<u32>,
+    /// The name of the violation, with the words by which the sentence then begins.
+    pub anomaly: Option<anomalies::Named>,
 }
 
 /// One operation, or several that play one role in a [`ShortReason`].
@@ -59,6 +61,7 @@ impl ShortReason {
             sentence: narrator.with_difference(places, &cause),
             rows,
             first_unexplained: None,
+            anomaly: None,
         })
     }
 
@@ -69,9 +72,11 @@ impl ShortReason {
         let named =
             self.rows.iter().filter(|row| row.name.is_some()).flat_map(|row| &row.operations);
         let named = Vec::from_iter(named.copied());
-        let anomaly =
-            last.and_then(|last| anomalies::sentence(history, *last, &named, &core.operations));
-        self.sentence.insert_str(0, &anomaly.map(|text| text + " ").unwrap_or_default());
+        self.anomaly =
+            last.and_then(|last| anomalies::of_operation(history, *last, &named, &core.operations));
+        if let Some((_, words)) = &self.anomaly {
+            self.sentence = format!("{words} {}", self.sentence);
+        }
         self
     }
 
@@ -105,6 +110,7 @@ impl ShortReason {
             sentence: narrator.with_difference(places, &format!("{} {cause}", narrator.name(last))),
             rows: rows.flatten().collect(),
             first_unexplained: None,
+            anomaly: None,
         })
     }
 }
@@ -167,6 +173,7 @@ impl Narrator<'_> {
             sentence: format!("{place}: {cause}{difference}."),
             rows,
             first_unexplained,
+            anomaly: None,
         })
     }
 

@@ -33,6 +33,9 @@ pub(crate) trait Environment: Debug + Send + Sync {
     /// Returns the words with which the user has started this process.
     fn command_line(&self) -> Vec<String>;
 
+    /// Returns the environment variables that tell the SDKs for assertions where to write.
+    fn variables_of_assertions(&self) -> &'static [(&'static str, &'static str)];
+
     /// Returns the time between two polls of a condition, given the one that suits real time.
     fn poll_interval(&self, real_time_ms: u64) -> Duration;
 

@@ -33,6 +33,11 @@ impl Environment for RealTime {
         crate::credentials::command_line()
     }
 
+    /// Only the supervisor can keep processes from overwriting each other's assertions.
+    fn variables_of_assertions(&self) -> &'static [(&'static str, &'static str)] {
+        &[]
+    }
+
     fn poll_interval(&self, real_time_ms: u64) -> Duration {
         Duration::from_millis(real_time_ms)
     }

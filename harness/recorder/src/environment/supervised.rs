@@ -4,7 +4,7 @@ use std::io;
 use std::path::Path;
 use std::time::Duration;
 
-use supervisor::{Crash, Order};
+use supervisor::{Crash, MAILBOX, MAILBOX_FOLDER, Order};
 
 use super::Environment;
 
@@ -27,6 +27,10 @@ impl Environment for Supervised {
     /// The recorder itself has started this process, so no word is the user's.
     fn command_line(&self) -> Vec<String> {
         Vec::new()
+    }
+
+    fn variables_of_assertions(&self) -> &'static [(&'static str, &'static str)] {
+        &[("ANTITHESIS_SDK_LOCAL_OUTPUT", MAILBOX), ("ANTITHESIS_OUTPUT_DIR", MAILBOX_FOLDER)]
     }
 
     fn poll_interval(&self, _real_time_ms: u64) -> Duration {

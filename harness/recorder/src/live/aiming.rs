@@ -51,6 +51,7 @@ impl FaultInjector<'_> {
             step.aim == Some(Aim::Recovery) || self.active.iter().any(Option::is_some);
         let mut waited = 0;
         while self.plan.variation.is_some()
+            && self.plan.test.is_none()
             && !is_follow_up
             && self.output.progress.acknowledged_writes() == self.writes_at_healing
             && waited < LONGEST_POSTPONEMENT

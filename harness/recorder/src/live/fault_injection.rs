@@ -1,7 +1,7 @@
 //! Carries out the schedule of faults on a cluster whose nodes are processes.
 
 use std::sync::RwLock;
-use std::sync::atomic::Ordering;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use supervisor::Order;
@@ -100,6 +100,8 @@ pub(crate) struct FaultInjector<'a> {
     pub(super) clock: Clock,
     pub(super) faulty_nodes: &'a FaultyNodes,
     pub(super) steps: Vec<PlannedFault>,
+    /// A switch that ends the faults before the planned time.
+    pub(super) ends_early: Option<&'a AtomicBool>,
     /// For each node, the number of faults that keep it down.
     down: Vec<u32>,
     /// Time until which the nodes may still suffer from the last fault.
@@ -154,6 +156,7 @@ impl<'a> FaultInjector<'a> {
             clock,
             faulty_nodes,
             steps,
+            ends_early: None,
             down: vec![0; plan.nodes],
             recovered: 0,
             last_healed: Vec::new(),
@@ -343,7 +346,9 @@ impl<'a> FaultInjector<'a> {
         let mut next_check = self.clock.now();
         loop {
             let now = self.clock.now();
-            if self.output.progress.is_stopped() || now >= self.plan.duration.as_nanos() as u64 {
+            let is_over = now >= self.plan.duration.as_nanos() as u64
+                || self.ends_early.is_some_and(|switch| switch.load(Ordering::Relaxed));
+            if self.output.progress.is_stopped() || is_over {
                 return false;
             }
             self.reseed(now.saturating_sub(self.late));

@@ -122,17 +122,22 @@ impl Unmasked {
 
 /// Returns the last lines of a log, indented.
 pub(crate) fn end_of(path: &Path) -> String {
+    last_lines(path, 0).iter().map(|line| format!("  {line}\n")).collect()
+}
+
+/// Returns the last lines of the part of a log that begins at the byte `start`.
+pub(crate) fn last_lines(path: &Path, start: u64) -> Vec<String> {
     let read = || -> io::Result<String> {
         let mut file = File::open(path)?;
         let length = file.metadata()?.len();
-        file.seek(SeekFrom::Start(length.saturating_sub(SHOWN as u64)))?;
+        file.seek(SeekFrom::Start(length.saturating_sub(SHOWN as u64).max(start)))?;
         let mut bytes = Vec::new();
         file.read_to_end(&mut bytes)?;
         Ok(String::from_utf8_lossy(&bytes).into_owned())
     };
     let text = read().unwrap_or_default();
     let lines: Vec<&str> = text.lines().rev().take(12).collect();
-    lines.into_iter().rev().map(|line| format!("  {line}\n")).collect()
+    lines.into_iter().rev().map(str::to_owned).collect()
 }
 
 #[cfg(test)]

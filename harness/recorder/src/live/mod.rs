@@ -25,6 +25,7 @@ pub(crate) mod process;
 mod readmission;
 mod recovery;
 mod starting;
+mod testing;
 
 use std::collections::BTreeSet;
 use std::hash::{BuildHasher, RandomState};
@@ -253,6 +254,8 @@ pub(crate) struct Layout<'a> {
     pub(crate) network: &'a Arc<Network>,
     /// Names and values of further settings for each node.
     pub(crate) settings: &'a [(String, String)],
+    /// The host name of each node, if they have any.
+    pub(crate) hosts: &'a [String],
 }
 
 /// A cluster of processes. `nodes` is empty if the cluster was already running before the recording.
@@ -262,6 +265,17 @@ pub(crate) struct Cluster {
     pub(crate) network: Arc<Network>,
     keep_data: bool,
     roles: Roles,
+}
+
+impl Cluster {
+    /// Kills all nodes.
+    fn end(&mut self, output: &Output) {
+        if output.environment.has_virtual_time() {
+            // The logs would otherwise end with the nodes' complaints about each other's deaths.
+            self.nodes.iter_mut().for_each(Node::pause);
+        }
+        self.nodes.iter_mut().for_each(Node::kill);
+    }
 }
 
 impl Drop for Cluster {
@@ -286,6 +300,13 @@ impl Clock {
         Clock(Instant::now())
     }
 
+    /// Returns the clock of a recording, which begins now.
+    fn begin(output: &Output) -> Result<Clock, Error> {
+        let clock = Clock::start();
+        output.progress.zero.get_or_init(|| clock.0);
+        output.description.began(SystemTime::now()).write().map(|()| clock)
+    }
+
     pub(crate) fn now(self) -> u64 {
         self.0.elapsed().as_nanos() as u64
     }
@@ -299,7 +320,6 @@ pub(crate) fn record(
 ) -> Result<RecordedCluster, Error> {
     let began = Instant::now();
     let is_ours = plan.endpoints.is_empty() && server.can_start_nodes();
-    output.progress.set_status(if is_ours { "starting the cluster" } else { "trying the nodes" });
     let mut cluster = if is_ours {
         starting::start(own_nodes::launcher(server, plan), plan, output)?
     } else {
@@ -322,6 +342,11 @@ pub(crate) fn record(
         output.description.started(&recorded.masked(&output.passwords)).write()
     };
     describe(&recorded)?;
+    if let Some(test) = &plan.test {
+        recorded.start_seconds = began.elapsed().as_secs_f64();
+        return testing::run(server, (plan, test), output, &mut cluster, &setup).map(|()| recorded);
+    }
+    output.progress.set_status("trying the nodes");
     cluster.roles.silent = preflight::try_nodes(server, &setup, plan, is_ours, output)?;
     if plan.variation.is_some() && server.has_leader() {
         cluster.roles.leader = server.leader(&setup);
@@ -375,11 +400,10 @@ fn run(
     cluster: &mut Cluster,
     setup: &Setup,
 ) -> Option<Error> {
-    let (clock, fatal) = (Clock::start(), OnceLock::new());
-    output.progress.zero.get_or_init(|| clock.0);
-    if let Err(error) = output.description.began(SystemTime::now()).write() {
-        return Some(error);
-    }
+    let (clock, fatal) = match Clock::begin(output) {
+        Ok(clock) => (clock, OnceLock::new()),
+        Err(error) => return Some(error),
+    };
     let (faulty_nodes, left) = (FaultyNodes::default(), &Mutex::default());
     let are_done = Arc::new(AtomicBool::new(false));
     let background = server.store().map(|store| {
@@ -419,13 +443,9 @@ fn run(
         recovery::finish(&mut injector, &(0..plan.nodes).map(client).collect::<Vec<_>>());
         are_done.store(true, Ordering::Relaxed);
         drop(injector);
-        if output.environment.has_virtual_time() {
-            // The logs would otherwise end with the nodes' complaints about each other's deaths.
-            cluster.nodes.iter_mut().for_each(Node::pause);
-        }
         // Killing the nodes breaks the connections of clients that still wait for an answer. These clients
         // record an unknown outcome.
-        cluster.nodes.iter_mut().for_each(Node::kill);
+        cluster.end(output);
     });
     fatal.into_inner()
 }

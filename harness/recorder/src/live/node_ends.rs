@@ -47,6 +47,12 @@ impl FaultInjector<'_> {
         }
     }
 
+    /// Whether a node has ended by itself, and is still down.
+    pub(super) fn has_lost_a_node(&mut self) -> bool {
+        self.notice_aborts();
+        self.aborted.iter().any(Option::is_some)
+    }
+
     /// Looks for new child processes, so that `notice_aborts` learns of their crashes.
     pub(super) fn discover_children(&mut self) {
         self.output

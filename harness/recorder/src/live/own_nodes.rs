@@ -5,7 +5,9 @@ use std::net::{SocketAddr, TcpStream};
 use std::time::{Duration, Instant};
 
 use formats::passwords::MASK;
+use supervisor::host_address;
 
+use crate::environment::Environment;
 use crate::live::log::{Log, end_of};
 use crate::live::network::{Dialer, LOOPBACK, Proxy};
 use crate::live::process::{Node, shell};
@@ -13,10 +15,14 @@ use crate::live::{Launcher, Layout, Member, Server};
 use crate::{Error, Output, Plan};
 
 /// The variable with the client addresses of all nodes.
-const ADDRESSES: &str = "QUORATE_ADDRESSES";
+pub(super) const ADDRESSES: &str = "QUORATE_ADDRESSES";
 
 /// The variable with the directory of a node. It is the last one before the user's command.
-const DATA: &str = "QUORATE_DATA";
+pub(super) const DATA: &str = "QUORATE_DATA";
+
+/// The `PORT` of the first node of a Procfile, and its step to the next, as foreman has them.
+const FIRST_PORT: u16 = 5000;
+const PORT_STEP: u16 = 100;
 
 /// Time after which `--join-command` is killed. It is as long as a node may take to start.
 const JOIN_TIMEOUT: Duration = Duration::from_secs(120);
@@ -41,39 +47,69 @@ pub(crate) fn in_shell(command: &str) -> Vec<String> {
     ["sh", "-c", command].map(str::to_owned).to_vec()
 }
 
+/// The addresses of one node.
+struct Addresses {
+    for_clients: SocketAddr,
+    /// Those at which it reaches the other nodes. At its own index, it listens for them.
+    peers: Vec<SocketAddr>,
+}
+
 /// Chooses ports and opens proxies. Returns the nodes, each of which runs `command`.
 pub(crate) fn members(command: &[String], layout: &mut Layout<'_>) -> Result<Vec<Member>, Error> {
-    // Each node has a port for each node, followed by a port for clients. At its own index, it listens for peers.
+    let all = if layout.hosts.is_empty() { on_localhost(layout)? } else { on_hosts(layout.nodes) };
+    let endpoints = listed(all.iter().map(|own| &own.for_clients));
+    let member = |(node, own): (usize, &Addresses)| {
+        let (endpoint, host) = (own.for_clients.to_string(), layout.hosts.get(node));
+        // `setsid` gives the node a process group of its own, so that faults also hit the processes that it starts.
+        let mut words = vec!["setsid".to_owned(), "env".to_owned()];
+        words.extend(assignments(&*layout.network.environment));
+        words.extend(host.map(|_| format!("PORT={}", own.for_clients.port())));
+        words.extend([
+            format!("QUORATE_NODE={}", host.cloned().unwrap_or_else(|| Plan::node_name(node))),
+            format!("QUORATE_ADDRESS={endpoint}"),
+            format!("{ADDRESSES}={endpoints}"),
+            format!("QUORATE_PEERS={}", listed(own.peers.iter())),
+            format!("{DATA}={}", Node::data(&layout.directories[node]).display()),
+        ]);
+        Member { command: [&words, command].concat(), endpoint }
+    };
+    Ok(all.iter().enumerate().map(member).collect())
+}
+
+fn on_localhost(layout: &mut Layout<'_>) -> Result<Vec<Addresses>, Error> {
+    // Each node has a port for each node, followed by a port for clients.
     let nodes = layout.nodes;
     let mut take = |node| {
         (0..=nodes).map(|_| Ok(SocketAddr::new(LOOPBACK, layout.ports.take(node)?))).collect()
     };
-    let addresses = (0..nodes).map(&mut take).collect::<Result<Vec<Vec<_>>, Error>>()?;
+    let taken = (0..nodes).map(&mut take).collect::<Result<Vec<Vec<_>>, Error>>()?;
     layout.ports.release();
-    let endpoints = Vec::from_iter(addresses.iter().map(|own| own[nodes].to_string())).join(",");
-    let mut members = Vec::new();
-    for (node, own) in addresses.iter().enumerate() {
+    let mut all = Vec::new();
+    for (node, own) in taken.iter().enumerate() {
         let mut peers = own[..nodes].to_vec();
         for owner in (0..nodes).filter(|owner| *owner != node) {
-            let proxy =
-                Proxy { dialer: Dialer::Node(node), owner, target: addresses[owner][owner] };
+            let proxy = Proxy { dialer: Dialer::Node(node), owner, target: taken[owner][owner] };
             peers[owner] = proxy.listen(own[owner], layout.network)?;
         }
-        let peers: Vec<String> = peers.iter().map(SocketAddr::to_string).collect();
-        let endpoint = own[nodes].to_string();
-        // `setsid` gives the node a process group of its own, so that faults also hit the processes that it starts.
-        let before = [
-            "setsid".to_owned(),
-            "env".to_owned(),
-            format!("QUORATE_NODE={}", Plan::node_name(node)),
-            format!("QUORATE_ADDRESS={endpoint}"),
-            format!("{ADDRESSES}={endpoints}"),
-            format!("QUORATE_PEERS={}", peers.join(",")),
-            format!("{DATA}={}", Node::data(&layout.directories[node]).display()),
-        ];
-        members.push(Member { command: [&before, command].concat(), endpoint });
+        all.push(Addresses { for_clients: own[nodes], peers });
     }
-    Ok(members)
+    Ok(all)
+}
+
+fn on_hosts(nodes: usize) -> Vec<Addresses> {
+    let at = |node: usize, offset: u16| {
+        SocketAddr::new(host_address(node).into(), FIRST_PORT + PORT_STEP * node as u16 + offset)
+    };
+    let peers = Vec::from_iter((0..nodes).map(|node| at(node, 1)));
+    (0..nodes).map(|node| Addresses { for_clients: at(node, 0), peers: peers.clone() }).collect()
+}
+
+fn listed<'a>(addresses: impl Iterator<Item = &'a SocketAddr>) -> String {
+    Vec::from_iter(addresses.map(SocketAddr::to_string)).join(",")
+}
+
+fn assignments(environment: &dyn Environment) -> impl Iterator<Item = String> {
+    environment.variables_of_assertions().iter().map(|(name, value)| format!("{name}={value}"))
 }
 
 /// Returns the command of a node, with the mask in place of what the user wrote, which may contain any secret.
@@ -95,7 +131,9 @@ pub(crate) fn listens(endpoint: &str) -> bool {
 pub(super) fn join(endpoints: &[String], plan: &Plan, output: &Output) -> Result<(), Error> {
     let Some(command) = &plan.join_command else { return Ok(()) };
     let path = output.directory.join("commands.log");
-    let command = format!("export {ADDRESSES}={}; {command}", endpoints.join(","));
+    output.progress.set_status("joining the nodes");
+    let variables = String::from_iter(assignments(&*output.environment).map(|one| one + " "));
+    let command = format!("export {variables}{ADDRESSES}={}; {command}", endpoints.join(","));
     let began = Instant::now();
     let gives_up = || output.progress.is_stopped() || began.elapsed() > JOIN_TIMEOUT;
     let log = Log::open(&path, &output.passwords, &output.progress);

@@ -16,7 +16,7 @@ const SETTLING_TIME: Duration = Duration::from_secs(3);
 
 /// In a search, the further time in nanoseconds after which a cluster or a node that does not serve is a finding. Even
 /// the longest timeouts of real systems are shorter.
-const LONG_RECOVERY: u64 = 120_000_000_000;
+pub(super) const LONG_RECOVERY: u64 = 120_000_000_000;
 
 /// Time between two attempts at a node that is out of service.
 const PROBE_INTERVAL: Duration = Duration::from_secs(5);

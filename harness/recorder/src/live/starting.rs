@@ -4,14 +4,19 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use supervisor::Order;
+
 use super::network::{Network, Ports};
 use super::process::Node;
 use super::recovery::Roles;
 use super::{Cluster, Launcher, Layout, own_nodes};
-use crate::{Error, Output, Plan};
+use crate::{Error, Output, Plan, with_host_names};
 
 /// Maximum time until a new cluster is ready. Even a busy machine needs less.
 const READY_TIMEOUT: Duration = Duration::from_secs(120);
+
+/// Time after which a node with a host name counts as ready although it does not listen, as a worker never does.
+const WORKER_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Maximum number of attempts to start a cluster. An attempt fails if another program takes a port after the
 /// recorder has chosen it, and before the node uses it.
@@ -22,6 +27,7 @@ pub(super) fn start(
     plan: &Plan,
     output: &Output,
 ) -> Result<Cluster, Error> {
+    output.progress.set_status("starting the cluster");
     let mut tries = 1;
     loop {
         match try_start(launcher, plan, output) {
@@ -66,6 +72,7 @@ fn try_start(launcher: &dyn Launcher, plan: &Plan, output: &Output) -> Result<Cl
         ports: Ports::new(plan.base_port),
         network: &network,
         settings: &plan.settings,
+        hosts: &plan.hosts,
     };
     let members = launcher.members(&mut layout).inspect_err(|_| network.close())?;
     layout.ports.release();
@@ -81,24 +88,32 @@ fn try_start(launcher: &dyn Launcher, plan: &Plan, output: &Output) -> Result<Cl
         roles: Roles::default(),
     };
     for node in &mut cluster.nodes {
+        node.name = with_host_names(&node.name, &plan.hosts);
         node.write_ahead_log = launcher.write_ahead_log();
         node.start()?;
     }
-    await_ready(launcher, output, &mut cluster)?;
+    await_ready(launcher, plan, output, &mut cluster)?;
     own_nodes::join(&cluster.endpoints, plan, output)?;
     Ok(cluster)
 }
 
 fn await_ready(
     launcher: &dyn Launcher,
+    plan: &Plan,
     output: &Output,
     cluster: &mut Cluster,
 ) -> Result<(), Error> {
-    let until = Instant::now() + READY_TIMEOUT;
-    let first_unready = |endpoints: &[String]| {
-        endpoints.iter().enumerate().position(|(node, endpoint)| !launcher.is_ready(node, endpoint))
+    let began = Instant::now();
+    let is_ready = |node, endpoint: &String| match plan.hosts.is_empty() {
+        true => launcher.is_ready(node, endpoint),
+        // Such a node chooses its own ports.
+        false => {
+            began.elapsed() > WORKER_TIMEOUT
+                || !output.environment.order(&Order::Listens { node }).is_empty()
+        }
     };
-    while let Some(unready) = first_unready(&cluster.endpoints) {
+    while let Some(unready) = (0..plan.nodes).find(|at| !is_ready(*at, &cluster.endpoints[*at])) {
+        output.progress.set_status(format!("starting {}", cluster.nodes[unready].name));
         for node in &mut cluster.nodes {
             if let Some(end) = node.ended() {
                 return Err(node.failure(end.to_string()));
@@ -109,7 +124,7 @@ fn await_ready(
                 "the recording was interrupted before the cluster was ready".to_owned(),
             ));
         }
-        if Instant::now() > until {
+        if began.elapsed() > READY_TIMEOUT {
             let what = format!("is not ready after {} seconds", READY_TIMEOUT.as_secs());
             return Err(cluster.nodes[unready].failure(what));
         }

@@ -1,8 +1,9 @@
-//! A client that is a child process: questions go to its standard input, and each answer is a line of its standard
-//! output.
+//! The lines to and from a client in another process: through its standard input and output, or through a socket.
 
 use std::ffi::OsString;
-use std::path::PathBuf;
+use std::os::fd::AsFd;
+use std::os::unix::net::UnixStream;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use base::line_process::{LineProcess, NoAnswer, is_in_a_hurry, is_out_of_patience};
@@ -47,6 +48,16 @@ impl ClientProcess {
         Ok(ClientProcess { process, log: Some(log), log_path, timeout })
     }
 
+    /// Connects to a client that listens at a socket.
+    pub(super) fn connect(
+        socket: &Path,
+        output: &Output,
+        timeout: Duration,
+    ) -> std::io::Result<ClientProcess> {
+        let process = LineProcess::of_socket(UnixStream::connect(socket)?.as_fd())?;
+        Ok(ClientProcess { process, log: None, log_path: output.directory.join(LOG), timeout })
+    }
+
     /// Asks a question, and returns the line with the answer, or `None` if the process has ended instead.
     pub(super) fn ask(&mut self, question: &Value) -> Result<Option<String>, RequestError> {
         // Checks for a surplus line, because each later answer would belong to another question.
@@ -70,6 +81,7 @@ impl ClientProcess {
     pub(super) fn end(&mut self) -> String {
         match self.process.wait_briefly() {
             Some(status) => format!("the client ended with {status}"),
+            None if self.log.is_none() => "the client closed the connection".to_owned(),
             None => "the client closed its standard output".to_owned(),
         }
     }

@@ -1,12 +1,15 @@
 //! Records a system of the user's own: with a client in Rust, or with a program that answers lines of JSON.
 
 mod client_process;
+mod connector;
+mod procfile;
 mod program;
 
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
+pub use self::procfile::Procfile;
 pub use self::program::Program;
 use crate::live::preflight::at_each_node;
 use crate::live::{self, Launcher, Layout, Member, Server, Session, Setup, own_nodes};

@@ -9,6 +9,7 @@ use formats::passwords::Passwords;
 use serde_json::{Value, json};
 
 use super::client_process::ClientProcess;
+use super::connector::Connector;
 use super::{Client, Contact, record_with};
 use crate::live::own_nodes::in_shell;
 use crate::{
@@ -16,13 +17,13 @@ use crate::{
     System,
 };
 
-/// Time after a refused connection before a client starts the next process. Starting one takes much processor time.
+/// Time after a refused connection before a client tries again. An attempt can take much processor time.
 const RESTART_WAIT: Duration = Duration::from_millis(200);
 
 /// Number of characters of a wrong answer that an error shows.
 const SHOWN: usize = 200;
 
-/// A system whose client is a program that answers lines of JSON. One process runs for each connection.
+/// A system whose client is a program that answers lines of JSON.
 #[derive(Debug, Clone, Default)]
 pub struct Program {
     client: Vec<OsString>,
@@ -59,18 +60,22 @@ impl System for Program {
         true
     }
 
-    fn check(&self, _plan: &Plan) -> Result<(), Error> {
-        let what =
-            "the system `command` needs a client after --, as in `record command -- ./my-client`";
-        if self.client.is_empty() { Err(Error::Plan(what.to_owned())) } else { Ok(()) }
+    fn check(&self, plan: &Plan) -> Result<(), Error> {
+        let what = "the system `command` needs a client after --, as in `record command -- ./my-client`, or --test";
+        if self.client.is_empty() && plan.test.is_none() {
+            Err(Error::Plan(what.to_owned()))
+        } else {
+            Ok(())
+        }
     }
 
     fn record(&self, plan: &Plan, output: &Output) -> Result<RecordedCluster, Error> {
-        record_with(self, plan, output, |contact| Conversation::open(&self.client, contact, output))
+        let connector = Connector::new(&self.client, output);
+        record_with(self, plan, output, |contact| Conversation::open(&connector, contact, output))
     }
 }
 
-/// The conversation with one process of the client.
+/// The conversation about one connection of the client.
 struct Conversation {
     process: ClientProcess,
     prefix: String,
@@ -81,13 +86,10 @@ struct Conversation {
 
 impl Conversation {
     fn open(
-        client: &[OsString],
+        connector: &Connector<'_>,
         contact: &Contact<'_>,
         output: &Output,
     ) -> Result<Conversation, RequestError> {
-        let process = ClientProcess::start(client, output, contact.timeout)?;
-        let (prefix, passwords) = (contact.prefix.to_owned(), output.passwords.clone());
-        let mut conversation = Conversation { process, prefix, passwords, opened: Value::Null };
         let path = |path: &Option<std::path::PathBuf>| {
             path.as_ref().map(|path| path.display().to_string())
         };
@@ -108,16 +110,9 @@ impl Conversation {
             "password": credentials.password,
             "tls": credentials.wants_tls().then_some(tls),
         });
-        let silent = |error: RequestError| match error {
-            RequestError::UnknownOutcome(what) => RequestError::Fatal(format!(
-                "{what} to `open`; check that the client flushes its output after each line"
-            )),
-            error => error,
-        };
-        let process = &mut conversation.process;
-        let line = process.ask(&question).map_err(silent)?;
-        let line =
-            line.ok_or_else(|| RequestError::Fatal(process.end() + &process.last_lines()))?;
+        let (process, line) = connector.open(&question, contact.timeout)?;
+        let (prefix, passwords) = (contact.prefix.to_owned(), output.passwords.clone());
+        let mut conversation = Conversation { process, prefix, passwords, opened: Value::Null };
         conversation.opened = conversation.parse("open", &line)?;
         match success(&conversation.opened) {
             Ok(()) => Ok(conversation),

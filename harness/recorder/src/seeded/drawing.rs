@@ -5,8 +5,10 @@ use supervisor::Liberty;
 
 use super::drawing_faults::{Episodes, can_hit, in_turns_of_families};
 use super::liberties;
+use super::outside::SeededRun;
 use super::recipe::Recipe;
-
+use super::test_suite::TestSuite;
+use crate::own_test::AwaitsSetup;
 use crate::streams;
 use crate::workload::{pick, stream};
 use crate::{Fault, Guarantees, ReadMode, Sessions, System, Target, Variation, Watcher};
@@ -27,6 +29,20 @@ const FIRST_KINDS: [Fault; 2] = [Fault::PowerLoss, Fault::Clock];
 /// So many faults of any length fit into a run of 20 seconds.
 const KINDS_OF_A_FIRST_RUN: usize = 4;
 
+/// Runs get longer by a usual length for so many system calls that their cluster makes to start. A usual run of a quick
+/// server has about this many in all.
+const CALLS_OF_A_RUN: u64 = 40_000;
+
+/// Runs get at most so many times as long, because few runs would try few kinds of faults and liberties.
+const MOST_STRETCH: u64 = 4;
+
+/// What the first run of a search shows about the others.
+pub struct Lesson {
+    stretch: u64,
+    length_ms: Option<u64>,
+    awaits_setup: AwaitsSetup,
+}
+
 /// A part of a recipe that a search can draw.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[allow(missing_docs, reason = "the options of `record` have these names")]
@@ -44,6 +60,7 @@ pub enum Parameter {
 }
 
 /// The runs from which a search draws.
+#[derive(Clone)]
 pub struct SearchSpace<'a> {
     system: &'a dyn System,
     guarantees: Guarantees,
@@ -58,17 +75,22 @@ pub struct SearchSpace<'a> {
     pub excluded: Vec<Liberty>,
     /// The target of all faults, if the user has chosen one.
     pub target: Option<Target>,
+    /// The user's tests, which take the place of the clients.
+    tests: Option<TestSuite>,
+    /// The factor by which runs are longer than usual, because the cluster is slow to start.
+    pub stretch: u64,
 }
 
 impl<'a> SearchSpace<'a> {
     /// Returns the variants of a recipe.
     #[must_use]
-    pub fn new(system: &'a dyn System, base: Recipe) -> SearchSpace<'a> {
+    pub fn new(system: &'a dyn System, base: Recipe, tests: Option<TestSuite>) -> SearchSpace<'a> {
         let guarantees =
             if base.node_command.is_some() { Guarantees::UNKNOWN } else { system.guarantees() };
         let is_promised = |fault: &Fault| match fault {
             Fault::Command => base.fault_commands[0].is_some(),
             Fault::Wipe | Fault::Corrupt | Fault::DiskError => false,
+            _ if fault.needs_clients() && tests.is_some() => false,
             _ => system.supports(*fault) && !guarantees.excepted.contains(fault),
         };
         let faults = Fault::all().filter(is_promised).collect();
@@ -81,6 +103,44 @@ impl<'a> SearchSpace<'a> {
             only_on_minority: Vec::new(),
             excluded: Vec::new(),
             target: None,
+            tests,
+            stretch: 1,
+        }
+    }
+
+    /// Returns the user's tests. With them, the first run has no faults, and no other can be drawn before its lesson.
+    #[must_use]
+    pub fn tests(&self) -> Option<&TestSuite> {
+        self.tests.as_ref()
+    }
+
+    /// Returns what the first run shows, if that changes the other runs.
+    #[must_use]
+    pub fn lesson_of(&self, first: &SeededRun) -> Option<Lesson> {
+        // The runs of the built-in systems are fitted to them already.
+        let may_stretch = self.guarantees.nodes.is_empty()
+            && self.is_free(Parameter::Seconds)
+            && self.is_free(Parameter::Schedule)
+            && first.recipe.test.as_ref().is_none_or(|test| test.fills_the_run());
+        let stretch = if may_stretch { first.calls_of_start / CALLS_OF_A_RUN } else { 1 };
+        let end_ns = first.test.as_ref().and_then(|test| test.single_end_ns);
+        let setup_ns = first.setup_ns.unwrap_or(0).max(0).cast_unsigned();
+        (stretch > 1 || self.tests.is_some()).then_some(Lesson {
+            stretch: stretch.clamp(1, MOST_STRETCH),
+            length_ms: end_ns.map(|end| end.saturating_sub(setup_ns) / 1_000_000),
+            awaits_setup: match first.setup_ns {
+                None => AwaitsSetup::Never,
+                Some(..0) => AwaitsSetup::BeforeTest,
+                Some(_) => AwaitsSetup::BeforeFaults,
+            },
+        })
+    }
+
+    /// Fits all further runs to the first.
+    pub fn learn(&mut self, lesson: Lesson) {
+        self.stretch = lesson.stretch;
+        if let Some(tests) = &mut self.tests {
+            (tests.length_ms, tests.awaits_setup) = (lesson.length_ms, lesson.awaits_setup);
         }
     }
 
@@ -101,20 +161,30 @@ impl<'a> SearchSpace<'a> {
         recipe.liberties = liberties::draw(number, recipe.seed);
         recipe.liberties.retain(|liberty| !self.excluded.contains(liberty));
         let random = &mut stream(recipe.seed, streams::RECIPE);
-        let dealt = self.first_runs().into_iter().nth(number as usize);
+        let is_without_faults = self.tests.is_some() && number == 0;
+        let with_faults = number.saturating_sub(self.tests.is_some().into());
+        let dealt = self.first_runs().into_iter().nth(with_faults as usize);
         let is_backlog = number % BACKLOG_PERIOD == BACKLOG_PERIOD / 2 && self.allows_backlog();
         let mut scale = 1;
         if !is_backlog {
             if self.is_free(Parameter::Seconds)
                 && self.is_free(Parameter::Schedule)
                 && dealt.is_none()
+                && !is_without_faults
             {
                 scale = pick(random, self.guarantees.time_scales);
             }
-            recipe.duration_ms *= scale as u32;
+            recipe.duration_ms *= scale.max(self.stretch) as u32;
             self.draw_nodes(&mut recipe, dealt.as_deref().unwrap_or_default(), random);
         }
-        self.draw_clients(&mut recipe, scale as u32, random);
+        let for_test = &mut stream(recipe.seed, streams::TEST);
+        match &self.tests {
+            Some(tests) => {
+                let free = [Parameter::Clients, Parameter::Seconds].map(|one| self.is_free(one));
+                recipe.draw_test(tests, is_without_faults, free, for_test);
+            }
+            None => self.draw_clients(&mut recipe, scale as u32, random),
+        }
         self.draw_settings(&mut recipe, is_backlog, random);
         let reads_in_ten = match self.has_reads() && !is_backlog {
             true => pick(random, &[2, 5, 5]),
@@ -122,13 +192,18 @@ impl<'a> SearchSpace<'a> {
         };
         recipe.variation = Some(Variation { reads_in_ten, reseeds: Vec::new() });
         let episodes = Episodes::new(&recipe, self.target, &self.only_on_minority, scale);
-        if is_backlog {
+        if is_without_faults {
+            return recipe.without_any_fault();
+        } else if is_backlog {
             recipe.schedule = episodes.long_partition();
             self.fill_backlog(&mut recipe);
         } else if let Some(kinds) = dealt {
             recipe.schedule = episodes.of_each(&kinds);
         } else if self.is_free(Parameter::Schedule) {
             recipe.schedule = episodes.of_some(&self.faults);
+        }
+        if let Some(tests) = self.tests.as_ref().filter(|_| self.is_free(Parameter::Schedule)) {
+            recipe.aim_at_short_test(tests, for_test);
         }
         recipe
     }
@@ -184,6 +259,7 @@ impl<'a> SearchSpace<'a> {
         needed.into_iter().all(|choice| self.is_free(choice))
             && self.faults.contains(&Fault::Partition)
             && self.base.nodes > 1
+            && self.tests.is_none()
     }
 
     /// Lets the clients write so much that the node which is cut off needs a snapshot.
@@ -276,7 +352,7 @@ mod tests {
 
     fn space(system: &dyn System) -> SearchSpace<'_> {
         let plan = Plan { rate: 7, clients: 2, ..system.default_plan() };
-        SearchSpace::new(system, Recipe::new(system, &plan))
+        SearchSpace::new(system, Recipe::new(system, &plan), None)
     }
 
     fn servers() -> impl Iterator<Item = &'static dyn System> {

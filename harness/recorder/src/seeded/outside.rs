@@ -9,14 +9,16 @@ use std::path::{Path, PathBuf};
 use std::sync::Mutex;
 use std::time::{Instant, SystemTime};
 
+use formats::passwords::Passwords;
 use serde::{Deserialize, Serialize};
 use supervisor::{DIRECTORY, Job, Report};
 
 use super::inside::{ARGUMENT, LogSizes, Message};
 use super::recipe::Recipe;
+use super::sdk_output;
 use crate::run_json::RunDescription;
 use crate::run_recording::make_directory;
-use crate::{Error, Fault, Progress, Recorded, System};
+use crate::{Error, Fault, Progress, Recorded, System, TestResult};
 
 /// Name of the file from which a deterministic recording is replayed.
 pub const REPLAY: &str = "replay.json";
@@ -48,9 +50,43 @@ pub struct SeededRun {
     /// Whether a fault of a network or a disk, or a stall, has hit any call.
     #[serde(skip)]
     pub has_hit_a_call: bool,
+    /// Number of messages that the test has sent to the nodes.
+    #[serde(skip)]
+    pub requests: u64,
+    /// What became of the test.
+    #[serde(skip)]
+    pub(super) test: Option<TestResult>,
+    /// The time of the history at which a node or the test has said that the system is ready.
+    #[serde(skip)]
+    pub(super) setup_ns: Option<i64>,
+    /// Number of system calls until the cluster was ready.
+    #[serde(skip)]
+    pub(super) calls_of_start: u64,
 }
 
 impl SeededRun {
+    /// Returns what the supervisor knows of a run whose cluster was ready after `start_seconds`.
+    fn of(recipe: &Recipe, report: Report, start_seconds: f64) -> SeededRun {
+        let digests = report.digests.iter();
+        let of_start = report.calls.range(..=start_seconds as u64).next_back();
+        SeededRun {
+            schema: SCHEMA,
+            recipe: recipe.clone(),
+            interrupted: false,
+            virtual_seconds: report.virtual_time.as_secs_f64(),
+            processor_seconds: report.processor_time.as_secs_f64(),
+            remarks: report.remarks,
+            inputs: report.inputs.iter().map(|path| (path.clone(), checksum(path))).collect(),
+            digests: digests.map(|(second, digest)| (*second, format!("{digest:016x}"))).collect(),
+            log_sizes: Vec::new(),
+            has_hit_a_call: report.has_hit_a_call,
+            requests: report.requests,
+            test: None,
+            setup_ns: None,
+            calls_of_start: of_start.map_or(0, |(_, calls)| *calls),
+        }
+    }
+
     /// Only the owner may read the file, because its commands can contain secrets that nobody has recognised.
     fn write(&self, path: &Path) -> Result<(), Error> {
         let text = serde_json::to_string_pretty(self).map_err(|error| Error::file(path, error))?;
@@ -114,22 +150,14 @@ impl Recipe {
             Some(description) => drop(description.failed(error).write()),
             None => drop(std::fs::remove_dir(directory)),
         })?;
-        description.map_or(Ok(()), |description| description.write())?;
+        description.iter().try_for_each(RunDescription::write)?;
+        let zero = description.as_ref().map_or(0, RunDescription::zero_unix_ns);
         let run = SeededRun {
-            schema: SCHEMA,
-            recipe: self.clone(),
             interrupted: is_interrupted,
-            virtual_seconds: report.virtual_time.as_secs_f64(),
-            processor_seconds: report.processor_time.as_secs_f64(),
             log_sizes,
-            has_hit_a_call: report.has_hit_a_call,
-            remarks: report.remarks,
-            inputs: report.inputs.iter().map(|path| (path.clone(), checksum(path))).collect(),
-            digests: report
-                .digests
-                .iter()
-                .map(|(second, digest)| (*second, format!("{digest:016x}")))
-                .collect(),
+            test: description.and_then(|description| description.test()),
+            setup_ns: sdk_output::write(directory, &report.letters, zero, &self.secrets())?,
+            ..SeededRun::of(self, report, cluster.start_seconds)
         };
         run.write(&directory.join(REPLAY))?;
         let recorded = Recorded {
@@ -141,6 +169,15 @@ impl Recipe {
             is_interrupted,
         };
         Ok((recorded, run))
+    }
+
+    fn secrets(&self) -> Passwords {
+        let mut passwords = Passwords::default();
+        self.secret_variables
+            .iter()
+            .flat_map(std::env::var)
+            .for_each(|value| passwords.add(&value));
+        passwords
     }
 
     /// Returns each log that is larger than its limit, with that limit.
@@ -168,7 +205,8 @@ impl Recipe {
         // Even the length of a variable can change a run, so built-in systems get only what they need.
         let is_built_in = crate::SYSTEMS.iter().any(|system| system.name() == self.system);
         let commands = [&self.node_command, &self.join_command];
-        if is_built_in && self.fault_commands.iter().chain(commands).all(Option::is_none) {
+        let has_commands = self.fault_commands.iter().chain(commands).any(Option::is_some);
+        if is_built_in && !has_commands && self.test.is_none() {
             job.environment.retain(|name, _| ["JAVA_HOME", "LD_LIBRARY_PATH"].contains(&&**name));
             job.environment.insert("PATH".to_owned(), self.shortest_path());
         } else {
@@ -178,6 +216,7 @@ impl Recipe {
         job.environment
             .extend(secrets.filter_map(|name| Some((name.clone(), std::env::var(name).ok()?))));
         job.seed = self.seed;
+        job.hosts.clone_from(&self.hosts);
         job.is_disposable = self.variation.is_some();
         job.follows_disks =
             self.schedule.has(Fault::PowerLoss) || self.schedule.has(Fault::DiskError);

@@ -9,10 +9,11 @@ use supervisor::Liberties;
 
 use super::liberties;
 use crate::credentials::command_line;
+use crate::own_test::log_of_lane;
 use crate::run_recording::is_secret;
 
 use crate::workload::stream;
-use crate::{Error, Object, Plan, Program, Schedule, Sessions, System, Variation, Watcher};
+use crate::{Error, Object, Plan, Program, Schedule, Sessions, System, Test, Variation, Watcher};
 
 /// Bound of drawn seeds. They are saved as numbers in JSON, of which many readers keep only 53 bits.
 pub(super) const SEED_LIMIT: u64 = 1 << 48;
@@ -56,6 +57,12 @@ pub struct Recipe {
     pub(super) watchers: Vec<Watcher>,
     pub(super) settings: Vec<(String, String)>,
     pub(super) node_command: Option<String>,
+    /// The host name of each node, if they come from a Procfile.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub hosts: Vec<String>,
+    /// The commands that run in place of the clients.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub test: Option<Test>,
     pub(super) join_command: Option<String>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(super) secret_variables: Vec<String>,
@@ -70,7 +77,8 @@ pub struct Recipe {
     pub log_limit: Option<u64>,
     /// The commands that begin and that end a fault.
     pub(super) fault_commands: [Option<String>; 2],
-    pub(super) working_directory: PathBuf,
+    /// The directory in which all commands run.
+    pub working_directory: PathBuf,
     pub(super) environment: BTreeMap<String, String>,
     pub(super) schedule: Schedule,
     /// How harsh its disks and its network may be.
@@ -103,6 +111,8 @@ impl Recipe {
             watchers: plan.watchers.clone(),
             settings: plan.settings.clone(),
             node_command: plan.node_command.clone(),
+            hosts: plan.hosts.clone(),
+            test: plan.test.clone(),
             join_command: plan.join_command.clone(),
             secret_variables: plan.secret_variables.clone(),
             clients_move: plan.clients_move,
@@ -126,9 +136,15 @@ impl Recipe {
         let Recipe { nodes, clients, rate, .. } = self;
         let object = if self.transactions { crate::TRANSACTIONS } else { self.object.name() };
         let (seconds, sessions) = (f64::from(self.duration_ms) / 1000.0, self.sessions.name());
-        let mut text = format!(
-            "nodes {nodes}, seconds {seconds:.1}, clients {clients}, rate {rate}, sessions {sessions}, object {object}"
-        );
+        let mut text = match &self.test {
+            None => format!(
+                "nodes {nodes}, seconds {seconds:.1}, clients {clients}, rate {rate}, sessions {sessions}, object {object}"
+            ),
+            Some(test) if test.fills_the_run() => {
+                format!("nodes {nodes}, seconds {seconds:.1}, commands at a time {clients}")
+            }
+            Some(_) => format!("nodes {nodes}"),
+        };
         text.extend(self.watchers.iter().map(|watcher| format!(", watch {}", watcher.name())));
         text.extend(self.settings.iter().map(|(name, value)| format!(", {name}={value}")));
         text
@@ -146,7 +162,9 @@ impl Recipe {
     /// Returns the paths of the logs within the recording.
     pub(super) fn logs(&self) -> impl Iterator<Item = String> + use<> {
         let of_nodes = (0..self.nodes).map(|node| format!("{}/log", Plan::node_name(node)));
-        ["clients.log", "commands.log"].map(str::to_owned).into_iter().chain(of_nodes)
+        let lanes = if self.test.is_some() { self.clients + 1 } else { 0 };
+        let of_commands = ["clients.log", "commands.log"].map(str::to_owned).into_iter();
+        of_commands.chain(of_nodes).chain((0..lanes).map(log_of_lane))
     }
 
     pub(super) fn program(&self) -> Program {
@@ -190,6 +208,8 @@ impl Recipe {
             watchers: self.watchers.clone(),
             settings: self.settings.clone(),
             node_command: self.node_command.clone(),
+            hosts: self.hosts.clone(),
+            test: self.test.clone(),
             join_command: self.join_command.clone(),
             secret_variables: self.secret_variables.clone(),
             variation: self.variation.clone(),
@@ -266,7 +286,11 @@ impl Recipe {
         let settings = self.settings.iter().filter(is_foreign);
         let settings = settings.map(|(name, value)| format!("--set {name}={value}"));
         let variables = self.secret_variables.iter().map(|name| format!("--env {name}"));
-        settings.chain(variables).chain(commands).collect()
+        let tests = self.test.iter().flat_map(|test| {
+            let model = test.model.iter().map(|command| format!("--model {command}"));
+            test.commands().map(|command| format!("--test {command}")).chain(model)
+        });
+        settings.chain(variables).chain(commands).chain(tests).collect()
     }
 }
 

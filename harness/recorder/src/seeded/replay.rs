@@ -8,8 +8,9 @@ use serde::Serialize;
 
 use super::outside::{REPLAY, SCHEMA, SeededRun, checksum};
 use super::recipe::Recipe;
+use super::sdk_output::SDK_OUTPUT;
 use crate::journal::WATCHES;
-use crate::{Error, FAULTS, HISTORY, System};
+use crate::{Error, FAULTS, HISTORY, System, TEST_HISTORY};
 
 /// The comparison of a recording with its replay.
 #[derive(Debug, Default, Serialize)]
@@ -116,8 +117,8 @@ impl SeededRun {
     /// Compares this run with another `run` of its recipe. `directories` has the files of both.
     #[must_use]
     pub fn compared(&self, run: &SeededRun, directories: [&Path; 2]) -> Replayed {
-        let files =
-            [HISTORY, FAULTS, WATCHES].map(str::to_owned).into_iter().chain(run.recipe.logs());
+        let files = [HISTORY, TEST_HISTORY, SDK_OUTPUT, FAULTS, WATCHES].map(str::to_owned);
+        let files = files.into_iter().chain(run.recipe.logs());
         let seconds = self.digests.keys().chain(run.digests.keys());
         let inputs = self.inputs.iter().filter(|(path, old)| match run.inputs.get(*path) {
             Some(new) => new != *old,

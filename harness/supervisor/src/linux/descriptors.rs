@@ -20,6 +20,7 @@ use nix::unistd::{Pid, read, write};
 
 use super::procfs::{self, FileId};
 use super::raw;
+use crate::job::MAILBOX;
 use crate::order::CONTROL;
 
 /// What a descriptor refers to, as far as it decides how its calls are answered.
@@ -28,6 +29,7 @@ pub(super) enum Kind {
     /// A regular file or a directory.
     File,
     Control,
+    Mailbox,
     Random,
     Tcp,
     Udp,
@@ -78,6 +80,7 @@ impl Descriptor {
             path = path_of(&file)?;
             match (metadata.is_file() || metadata.is_dir()) && path.is_absolute() {
                 true if path == Path::new(CONTROL) => Kind::Control,
+                true if path == Path::new(MAILBOX) => Kind::Mailbox,
                 true => Kind::File,
                 false => Kind::Other,
             }

@@ -14,11 +14,16 @@ impl Machine {
         if disk.has(path) {
             return Place::Disk;
         }
+        if node == OUTSIDE || path == disk.directory.with_file_name("log") {
+            return Place::Other;
+        }
+        self.storage_of(path)
+    }
+
+    fn storage_of(&self, path: &Path) -> Place {
         let is_below = |folders: &[&str]| folders.iter().any(|folder| path.starts_with(folder));
-        let has_no_data = node == OUTSIDE
-            || !path.is_absolute()
+        let has_no_data = !path.is_absolute()
             || path.as_os_str().as_encoded_bytes().ends_with(b" (deleted)")
-            || path == disk.directory.with_file_name("log")
             || path.iter().any(|part| part == OWN_FOLDER);
         if has_no_data {
             Place::Other
@@ -35,10 +40,12 @@ impl Machine {
         }
     }
 
-    /// Ends the run if a node keeps data in a file of the real machine: if it syncs the file, or both changes and reads it.
-    /// Other runs would see that data, and no loss of power would harm it. A log, which is only written, does no harm.
+    /// Ends the run if a node or a test keeps data in a file of the real machine: if it syncs the file, or both changes
+    /// and reads it. Other runs would see that data, and no loss of power would harm it. A log, which is only written, does no harm.
     pub fn note_use(&mut self, thread: &Thread, path: &Path, how: Use) {
-        if self.place(thread.node, path) != Place::Host {
+        let is_test = thread.node == OUTSIDE && self.network.latency.is_some();
+        let place = if is_test { self.storage_of(path) } else { self.place(thread.node, path) };
+        if place != Place::Host {
             return;
         }
         let HostFiles { read, changed, .. } = &mut self.host_files;
@@ -48,9 +55,12 @@ impl Machine {
             Use::Sync => path.is_file(),
         };
         if is_data {
+            let (who, harm) = match is_test {
+                true => ("the test", ""),
+                false => ("a node", ", and which no loss of power can harm"),
+            };
             self.fail(Error::Unsupported(format!(
-                "a node keeps data in {}, which all runs share, and which no loss of power can harm; let it use the \
-                 directory in QUORATE_DATA",
+                "{who} keeps data in {}, which all runs share{harm}; let it use the directory in QUORATE_DATA",
                 path.display()
             )));
         }

@@ -87,8 +87,10 @@ const HARMLESS_IF: &[(Sysno, &[Condition])] = &[
     ),
 ];
 
-pub(super) fn install() -> Result<(), seccompiler::Error> {
-    let mut rules = BTreeMap::from_iter(HARMLESS.iter().map(|call| (call.id().into(), Vec::new())));
+/// `has_hosts` says that the nodes have host names of their own.
+pub(super) fn install(has_hosts: bool) -> Result<(), seccompiler::Error> {
+    let harmless = HARMLESS.iter().filter(|call| !has_hosts || **call != Sysno::uname);
+    let mut rules = BTreeMap::from_iter(harmless.map(|call| (call.id().into(), Vec::new())));
     for (call, conditions) in HARMLESS_IF {
         let conditions = conditions.iter().cloned().map(|(index, comparison, value)| {
             SeccompCondition::new(index, SeccompCmpArgLen::Dword, comparison, (value as u32).into())

@@ -92,7 +92,7 @@ fn execute(job: &Job) -> io::Result<std::convert::Infallible> {
     let (program, arguments) = job.command.split_first().ok_or(io::ErrorKind::InvalidInput)?;
     let mut command = Command::new(program);
     command.args(arguments).env_clear().envs(&job.environment).current_dir(&job.working_directory);
-    filter::install().map_err(io::Error::other)?;
+    filter::install(!job.hosts.is_empty()).map_err(io::Error::other)?;
     raw::trap_time_stamps(true)?;
     Err(command.exec())
 }

@@ -50,6 +50,8 @@ pub(super) struct Node {
     pub disk_delay: Time,
     pub disk_error: Option<DiskError>,
     pub longest_stall: Time,
+    /// Whether it has listened on a socket since its last start.
+    pub listens: bool,
 }
 
 impl Node {
@@ -67,6 +69,7 @@ impl Node {
             disk_delay: 0,
             disk_error: None,
             longest_stall: 0,
+            listens: false,
         }
     }
 
@@ -99,6 +102,16 @@ pub(super) struct Aim {
     pub calls_left: u32,
     /// Once no calls are left, the threads of the node that would run.
     pub held: Vec<Pid>,
+}
+
+/// What the supervisor keeps of the writes to the mailbox, beside the letters.
+#[derive(Default)]
+pub(super) struct Mailbox {
+    /// The beginning of the next letter of each process.
+    pub drafts: BTreeMap<Pid, Vec<u8>>,
+    /// The names of the fields of all letters.
+    pub subjects: BTreeSet<String>,
+    pub bytes: usize,
 }
 
 /// The whole state of a run. The other modules add their methods to it.
@@ -134,11 +147,14 @@ pub(super) struct Machine {
     /// The device of the run's own /tmp.
     temporary: u64,
     pub host_files: HostFiles,
+    pub mailbox: Mailbox,
     /// The crashes that no order has fetched yet.
     pub crashes: Vec<Crash>,
     /// Why the run ends after this turn.
     pub failure: Option<Error>,
     pub digest: u64,
+    /// Number of calls that have been answered.
+    pub calls: u64,
     pub report: Report,
 }
 
@@ -162,7 +178,7 @@ impl Machine {
             signalled: Vec::new(),
             timers: Vec::new(),
             signal_files: Vec::new(),
-            network: Network::default(),
+            network: Network::new(job.hosts.clone()),
             aim: None,
             follows_disks: job.follows_disks,
             liberties: job.liberties.clone(),
@@ -171,9 +187,11 @@ impl Machine {
             real_start: [image.mtime() as u64, image.mtime_nsec() as u64],
             temporary: image.dev(),
             host_files: HostFiles::default(),
+            mailbox: Mailbox::default(),
             crashes: Vec::new(),
             failure: None,
             digest: 0,
+            calls: 0,
             report: Report::default(),
         })
     }

@@ -15,7 +15,7 @@ use nix::unistd::{Pid, getegid, geteuid, sethostname};
 
 use super::cures::forbidden;
 use super::raw;
-use crate::job::{DIRECTORY, Error, Job, OWN_FOLDER};
+use crate::job::{DIRECTORY, Error, Job, MAILBOX_FOLDER, OWN_FOLDER, host_address};
 
 /// Directories that begin empty, because their contents change between runs.
 const PRIVATE: [&str; 4] = ["/tmp", "/var/tmp", "/dev/shm", "/sys/fs/cgroup"];
@@ -32,7 +32,22 @@ pub(super) fn enter(job: &Job) -> Result<Vec<PathBuf>, Error> {
     }
     mount_new("proc", "/proc").map_err(|error| forbidden("mounting /proc", &error))?;
     sethostname("localhost").map_err(|error| forbidden("setting the host name", &error.into()))?;
-    hide_temporary_files(job).map_err(|error| forbidden("mounting directories", &error))
+    let visible =
+        hide_temporary_files(job).map_err(|error| forbidden("mounting directories", &error))?;
+    name_hosts(&job.hosts).map_err(|error| forbidden("mounting /etc/hosts", &error))?;
+    Ok(visible)
+}
+
+/// Lets the host names of the nodes, if they have any, resolve to their addresses.
+fn name_hosts(names: &[String]) -> io::Result<()> {
+    if names.is_empty() {
+        return Ok(());
+    }
+    let lines =
+        names.iter().enumerate().map(|(node, name)| format!("{} {name}\n", host_address(node)));
+    let path = Path::new("/tmp").join(OWN_FOLDER).join("hosts");
+    fs::write(&path, format!("127.0.0.1 localhost\n{}", String::from_iter(lines)))?;
+    Ok(mount(Some(&path), "/etc/hosts", None::<&str>, MsFlags::MS_BIND, None::<&str>)?)
 }
 
 /// Keeps the run on one core, within which a switch is several times faster. Other runs avoid that core while the
@@ -85,7 +100,7 @@ fn hide_temporary_files(job: &Job) -> io::Result<Vec<PathBuf>> {
     }
     kept.sort_by(|one, other| one.1.cmp(&other.1));
     private.clone().try_for_each(|place| mount_new("tmpfs", place))?;
-    fs::create_dir(Path::new("/tmp").join(OWN_FOLDER))?;
+    fs::create_dir_all(MAILBOX_FOLDER)?;
     for (file, path) in &kept {
         if file.metadata()?.is_dir() {
             fs::create_dir(path)?

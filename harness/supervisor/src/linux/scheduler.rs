@@ -52,7 +52,7 @@ impl Machine {
         while self.processes.contains_key(&self.first) {
             let chosen = self.choose()?;
             if self.now / SECOND > second {
-                outside::tell(&Event::Digest { second: second as u64, digest: self.digest });
+                self.end_second(second as u64);
                 second = self.now / SECOND;
             }
             chosen.map_or(Ok(()), |tid| self.give_turn(tid))?;
@@ -62,7 +62,7 @@ impl Machine {
             }
             self.failure.take().map_or(Ok(()), Err)?;
         }
-        outside::tell(&Event::Digest { second: second as u64, digest: self.digest });
+        self.end_second(second as u64);
         self.end_all();
         for who in [UsageWho::RUSAGE_SELF, UsageWho::RUSAGE_CHILDREN] {
             let usage = getrusage(who)?;
@@ -71,6 +71,11 @@ impl Machine {
         }
         let virtual_time = Duration::from_nanos(self.now as u64);
         Ok(Report { virtual_time, stops: outside::stops(), ..self.report })
+    }
+
+    fn end_second(&mut self, second: u64) {
+        outside::tell(&Event::Digest { second, digest: self.digest });
+        self.report.calls.insert(second, self.calls);
     }
 
     /// Returns the next thread, or `None` if only time has passed.
@@ -221,6 +226,7 @@ impl Machine {
 
     fn attempt(&mut self, thread: &mut Thread, calls_left: &mut u32) -> Result<Option<End>, Error> {
         let action = self.answer(thread).unwrap_or_else(|error| Action::Return(-(error as i64)));
+        self.calls += 1;
         thread.busy_calls = thread.busy_calls.saturating_add(1);
         if !matches!(action, Action::Quiet(_) | Action::Exec) || thread.busy_calls > BUSY_CALLS {
             *calls_left = calls_left.saturating_sub(1);

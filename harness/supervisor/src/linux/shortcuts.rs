@@ -39,7 +39,7 @@ impl Machine {
                 matches!(call, Sysno::write | Sysno::writev)
                     && self.writes_freely(thread, &descriptor)
             }
-            Kind::Control | Kind::Random | Kind::Udp => false,
+            Kind::Control | Kind::Mailbox | Kind::Random | Kind::Udp => false,
         };
         if !needs_no_stop {
             return Ok(());

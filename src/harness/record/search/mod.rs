@@ -1,5 +1,6 @@
 //! `record --search`: makes many deterministic runs, checks each, and shrinks those that fail.
 
+mod counting;
 mod keeping;
 mod needs;
 mod shrinking;
@@ -8,35 +9,30 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Instant;
 
-use recorder::seeded::{Parameter, SearchSpace};
-use recorder::{Fault, System};
+use recorder::System;
+use recorder::seeded::{Lesson, Parameter, SearchSpace};
 use serde::Serialize;
 
-use self::keeping::FindingStore;
+use self::keeping::{FindingStore, STOPPED, UNDECIDED, WITHOUT_FAULTS};
 use self::shrinking::Shrinker;
 use super::examiner::{Examined, Examiner};
 use super::runner::{Run, Runner};
 use super::symptoms::Symptom;
-use super::{plan, validation_plan};
+use super::{own_commands, plan, test_symptoms, validation_plan};
 use crate::harness::args::{RecordArgs, fault_names};
-use crate::harness::output::cluster_search::{Finding, Origin, SearchReport, Unread};
+use crate::harness::output::cluster_search::{Finding, Origin, SearchReport};
 use crate::harness::output::record::{SCHEMA, print_line};
+use crate::harness::output::search_coverage::TestCoverage;
 use crate::shared::output::formatting::counted;
 use crate::shared::output::outcome::Outcome;
 use crate::shared::runtime::command_context::Context;
-use crate::shared::runtime::error::{Exit, Failure};
+use crate::shared::runtime::error::{Exit, Failure, Kind};
 use crate::shared::runtime::{interrupt, waiting};
 use crate::shared::telling::{Overruled, Report};
 use crate::traces::validate;
 
 /// With etcd, so many take about two minutes on two cores. A search needs them to pass, whatever its time limit.
 const DEFAULT_RUNS: u64 = 80;
-
-/// The folder of the first run without a verdict.
-const UNDECIDED: &str = "undecided";
-
-/// The folder of the run that Ctrl-C or the time limit has stopped, if the search has no verdict.
-const STOPPED: &str = "stopped";
 
 pub(super) fn run(
     context: &Context,
@@ -45,7 +41,7 @@ pub(super) fn run(
 ) -> Result<Exit, Failure> {
     let (plan, _) = plan::plan(system, args)?;
     let recipe = plan::recipe(system, &plan, args)?;
-    let space = plan::space(system, args, recipe.clone())?;
+    let space = plan::space(system, args, recipe.clone(), own_commands::test_suite(args)?)?;
     let default = || PathBuf::from(format!("search-{}-{}", system.name(), plan.seed));
     let directory = &args.out.clone().unwrap_or_else(default);
     let is_new = !directory.exists();
@@ -59,17 +55,23 @@ pub(super) fn run(
         system: system.name(),
         seed: plan.seed,
         needed_runs: args.search.runs.unwrap_or(DEFAULT_RUNS),
-        skipped: args.findings.skip.iter().map(|name| (name.clone(), 0)).collect(),
-        possible_faults: fault_names(system),
+        skipped: args.findings.skipped().into_iter().map(|name| (name, 0)).collect(),
+        possible_faults: fault_names(system, space.tests().is_some()),
+        test: space.tests().map(|tests| TestCoverage {
+            never_ended: tests.commands().cloned().collect(),
+            needs_history: tests.model.is_some()
+                || args.object.is_some()
+                || args.judging.level.is_some(),
+            ..TestCoverage::default()
+        }),
         needs_faults: has_faults,
-        has_reads: space.has_reads(),
+        has_reads: space.has_reads() || space.tests().is_some(),
         ..SearchReport::default()
     };
     let runner = Runner::new(directory, args.search.threads.or_all_cores());
     let examiner = Examiner { context, args, attention: Arc::default(), runner };
     let store = FindingStore { examiner: &examiner, system, directory };
-    let exit =
-        Search { examiner: &examiner, store, space: &space, report, known: Vec::new() }.run();
+    let exit = Search { examiner: &examiner, store, space, report, known: Vec::new() }.run();
     if is_new {
         // Succeeds only if nothing was kept.
         drop(std::fs::remove_dir(directory));
@@ -81,10 +83,17 @@ pub(super) fn run(
 struct Search<'a> {
     examiner: &'a Examiner<'a>,
     store: FindingStore<'a>,
-    space: &'a SearchSpace<'a>,
+    space: SearchSpace<'a>,
     report: SearchReport,
     /// For each finding, the names of the symptoms that have come with it.
     known: Vec<Vec<String>>,
+}
+
+/// A run that interrupts the search.
+struct Event {
+    /// What it shows about the runs that follow.
+    lesson: Option<Lesson>,
+    found: Option<(Examined, Symptom)>,
 }
 
 impl Report for Search<'_> {
@@ -104,29 +113,32 @@ impl Report for Search<'_> {
 impl Search<'_> {
     fn run(mut self) -> Result<Exit, Failure> {
         let Examiner { context, args, runner, attention } = self.examiner;
-        let (space, directory) = (self.space, self.store.directory);
+        let directory = self.store.directory;
         let mut teller =
             validate::teller(validation_plan(context, args, directory)?.format, &args.judging)?;
         interrupt::end_judging_on_ctrl_c(attention)?;
         waiting::limit_to(args.judging.time.limit);
         let is_open_ended = args.search.runs.is_none() && args.judging.time.limit.is_some();
-        let (began, last) =
-            (Instant::now(), if is_open_ended { u64::MAX } else { self.report.needed_runs });
+        let last =
+            |report: &SearchReport| if is_open_ended { u64::MAX } else { report.needed_runs };
+        let began = Instant::now();
         let extent = if is_open_ended {
             "until the time limit".to_owned()
         } else {
-            format!("with {}", counted(last, "run"))
+            format!("with {}", counted(last(&self.report), "run"))
         };
         print_line(&format!(
             "searching {} {extent}; findings go to {}",
             self.report.system,
             directory.display()
         ));
+        runner.show("the first run".to_owned());
         while self.report.findings.is_empty() || args.search.keep_going {
-            let recipes = (self.report.runs..last).map(|number| space.draw(number));
-            let found = runner.first(recipes, |run| self.take(run)).transpose();
-            match found.map(|found| found.and_then(|(run, symptom)| self.add_finding(run, symptom)))
-            {
+            let (space, first) = (self.space.clone(), self.report.runs);
+            let end = if first == 0 && space.tests().is_some() { 1 } else { last(&self.report) };
+            let recipes = (first..end).map(|number| space.draw(number));
+            let event = runner.first(recipes, |run| self.take(run)).transpose();
+            match event.map(|event| event.and_then(|event| self.handle(event))) {
                 Some(Ok(())) => {}
                 Some(Err(failure)) if self.report.findings.is_empty() => return Err(failure),
                 end => {
@@ -136,11 +148,12 @@ impl Search<'_> {
             }
         }
         runner.finish();
-        if interrupt::is_requested() && self.report.runs < last {
+        if interrupt::is_requested() && self.report.runs < last(&self.report) {
             self.report.needed_runs = self.report.needed_runs.max(self.report.runs + 1);
         }
         (self.report.stopped, self.report.seconds) =
             (waiting::why_over(), began.elapsed().as_secs_f64());
+        self.report.stopped_while = self.report.stopped.map(|_| runner.activity.take());
         let has_no_verdict = self.report.outcome().exit() == Exit::Inconclusive;
         if let Some(folder) =
             runner.stopped.take().filter(|folder| has_no_verdict && folder.path().exists())
@@ -151,8 +164,24 @@ impl Search<'_> {
         Ok(teller.tell(&self))
     }
 
-    /// Counts a run, and returns it if it has a new symptom.
-    fn take(&mut self, run: Run) -> Result<Option<(Examined, Symptom)>, Failure> {
+    fn handle(&mut self, Event { lesson, found }: Event) -> Result<(), Failure> {
+        if let Some(lesson) = lesson {
+            self.space.learn(lesson);
+        }
+        let stretch = self.space.stretch;
+        if stretch > 1 && self.report.runs == 1 {
+            let runs = self.examiner.args.search.runs.unwrap_or(DEFAULT_RUNS / stretch);
+            let remark =
+                format!("the cluster is slow to start, so runs are {stretch} times as long");
+            self.examiner.runner.announce(&format!("{remark}, and a pass needs {runs}"));
+            self.report.remarks.insert(remark);
+            self.report.needed_runs = runs;
+        }
+        found.map_or(Ok(()), |(run, symptom)| self.add_finding(run, symptom))
+    }
+
+    /// Counts a run, and returns it if it has a new symptom or changes the further runs.
+    fn take(&mut self, run: Run) -> Result<Option<Event>, Failure> {
         let run = match self.examiner.examine(run) {
             Ok(run) if run.diagnosis.symptoms.is_empty() && waiting::why_over().is_some() => {
                 return Ok(None);
@@ -172,15 +201,48 @@ impl Search<'_> {
                 };
             }
         };
-        self.count(&run);
+        counting::count(&mut self.report, &run);
         self.examiner.runner.show(self.report.progress());
-        match (self.new_symptom(&run), &run.diagnosis.why_inconclusive) {
-            (Some(symptom), _) => Ok(Some((run, symptom))),
-            // A run without writes counts towards too few successes.
-            (None, Some(why_inconclusive)) if run.progress.acknowledged_writes() > 0 => {
-                self.leave_undecided(&run.directory, why_inconclusive).map(|_| None)
+        let is_first = self.report.runs == 1;
+        let lesson = is_first.then(|| self.space.lesson_of(&run.seeded)).flatten();
+        let symptom = self.new_symptom(&run);
+        if is_first && run.recipe.test.is_some() {
+            self.check_without_faults(&run, symptom.as_ref())?;
+        }
+        // A run that tells nothing counts towards too few successes, or too few judged runs.
+        let why = run.diagnosis.why_inconclusive.as_ref().filter(|_| {
+            run.is_telling()
+                || run.diagnosis.test.as_ref().is_some_and(|test| test.failures.is_empty())
+        });
+        if let (None, Some(why)) = (&symptom, why) {
+            self.leave_undecided(&run.directory, why)?;
+        }
+        let found = symptom.map(|symptom| (run, symptom));
+        Ok((lesson.is_some() || found.is_some()).then_some(Event { lesson, found }))
+    }
+
+    /// Fails if the test does not pass without faults, unless the run has a `finding` of another kind.
+    fn check_without_faults(
+        &self,
+        run: &Examined,
+        finding: Option<&Symptom>,
+    ) -> Result<(), Failure> {
+        let failures = run.diagnosis.test.as_ref().map_or(&[][..], |test| &test.failures);
+        let is_of_test = |symptom: &Symptom| {
+            failures.iter().any(|one| test_symptoms::name_of(one) == symptom.name)
+        };
+        let keep = || self.store.save(&run.directory, WITHOUT_FAULTS);
+        match (failures.first(), &run.diagnosis.why_inconclusive) {
+            _ if !finding.is_none_or(is_of_test) => Ok(()),
+            (Some(failure), _) => Err(test_symptoms::error_without_faults(failure, &keep()?)),
+            (None, Some(why)) => {
+                let path = keep()?;
+                let why = why.replace(&*run.directory.to_string_lossy(), &path.to_string_lossy());
+                let message = format!("the run without faults has no verdict: {why}");
+                let hint = format!("its files are in {}", path.display());
+                Err(Failure::new(Kind::Cluster, message).hint(hint))
             }
-            (None, _) => Ok(None),
+            (None, None) => Ok(()),
         }
     }
 
@@ -194,36 +256,6 @@ impl Search<'_> {
         }
         self.report.why_undecided.get_or_insert_with(|| reason.clone());
         Ok(reason)
-    }
-
-    fn count(&mut self, run: &Examined) {
-        let report = &mut self.report;
-        report.runs += 1;
-        report.version.clone_from(&run.recorded.cluster.version);
-        report.operations += run.recorded.counts.operations;
-        report.ok += run.recorded.counts.ok;
-        report.acknowledged_writes += run.progress.acknowledged_writes();
-        report.virtual_seconds += run.seeded.virtual_seconds;
-        report.processor_seconds += run.seeded.processor_seconds;
-        report.note_refusals(run.progress.refusals());
-        report.note_remarks(&run.seeded.remarks);
-        if let Some(node) = run.diagnosis.unread.first() {
-            report.unread.get_or_insert_with(|| Unread { runs: 0, first: node.clone() }).runs += 1;
-        }
-        report.unserved += u64::from(run.diagnosis.unread.len() == run.recipe.nodes);
-        let has = |kind| run.diagnosis.faults.iter().any(|fault| fault.fault == kind);
-        if has(recorder::STOP) && !has(recorder::ABORT) {
-            let remark = match run.diagnosis.has_broken_disk {
-                true => "a node has stopped after a fault of a disk, which is no finding",
-                false => "a node has stopped while a clock was wrong, and was started again",
-            };
-            report.remarks.insert(remark.to_owned());
-        }
-        for fault in run.diagnosis.injected() {
-            *report.faults.entry(fault.fault.clone()).or_default() += 1;
-            report.has_effect |= run.seeded.has_hit_a_call
-                || Fault::parse(&fault.fault).is_some_and(|kind| !kind.can_miss());
-        }
     }
 
     /// A symptom is not new if it is skipped, or if it has come with a finding that this run has, too.
@@ -249,34 +281,42 @@ impl Search<'_> {
             processor_seconds: self.report.processor_seconds,
             runs_with_it: 1,
             faults_at_first: run.diagnosis.injected().count(),
-            operations_at_first: run.recorded.counts.operations,
+            operations_at_first: run.operations(),
             ..Origin::default()
         };
         let mut names =
             Vec::from_iter(run.diagnosis.symptoms.iter().map(|symptom| symptom.name.clone()));
-        let first = self.store.keep(&mut run, &symptom, origin.clone())?;
+        let folder = self.store.new_folder(&symptom.name);
+        let first = self.store.keep(&mut run, &symptom, &folder, origin.clone())?;
         let place = first.directory.display();
         self.examiner
             .runner
             .announce(&format!("run {} has found {}, saved in {place}", origin.run, first.name));
         self.report.findings.push(first);
-        let finding = self.shrink(run, symptom, origin)?;
+        let finding = self.shrink(run, symptom, &folder, origin)?;
         names.extend(finding.also.clone());
         self.known.push(names);
         self.report.findings.pop();
         self.report.findings.push(finding);
+        self.examiner.runner.show(self.report.progress());
         Ok(())
     }
 
-    fn shrink(&self, run: Examined, symptom: Symptom, origin: Origin) -> Result<Finding, Failure> {
+    fn shrink(
+        &self,
+        run: Examined,
+        symptom: Symptom,
+        folder: &str,
+        origin: Origin,
+    ) -> Result<Finding, Failure> {
         let mut shrinker = Shrinker::new(self.examiner, run, symptom);
         let repeats = shrinker.repeat()?;
         let (mut needs, mut liberties) = (None, None);
         if repeats == Some(true) {
-            shrinker.shrink(self.space)?;
+            shrinker.shrink(&self.space)?;
         }
         if repeats == Some(true) && waiting::why_over().is_none() {
-            needs = Some(needs::of(&shrinker.best, self.space));
+            needs = Some(needs::of(&shrinker.best, &self.space));
             liberties = Some(shrinker.best.recipe.liberties.iter().copied().collect());
         }
         let origin = Origin {
@@ -287,6 +327,6 @@ impl Search<'_> {
             liberties,
             ..origin
         };
-        self.store.keep(&mut shrinker.best, &shrinker.symptom, origin)
+        self.store.keep(&mut shrinker.best, &shrinker.symptom, folder, origin)
     }
 }

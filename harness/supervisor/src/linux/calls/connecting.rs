@@ -12,26 +12,42 @@ use super::action::{Action, Answer, DONE};
 use crate::liberty::Liberty;
 use crate::linux::descriptors::{Descriptor, Kind};
 use crate::linux::machine::Machine;
+use crate::linux::network::{OUTSIDE, connect};
 use crate::linux::threads::Thread;
 
+/// A `connect` or a datagram of a test takes a part of its latency, or a loop of them would hardly let time pass. The
+/// whole latency would stall an event loop that opens many connections.
+const CALLS_IN_A_LATENCY: i64 = 4;
+
 impl Machine {
+    /// Lets a call of a test take time. Returns `None` once that is over, and for all other threads.
+    pub(super) fn slow_down_test(&self, thread: &mut Thread) -> Option<Action> {
+        let latency = self.network.latency.filter(|_| thread.node == OUTSIDE)?;
+        self.spend_time(thread, latency / CALLS_IN_A_LATENCY)
+    }
+
     pub(super) fn connect(
         &mut self,
         thread: &mut Thread,
         socket: Rc<Descriptor>,
-        to: SocketAddr,
+        wanted: SocketAddr,
     ) -> Answer {
         if let Some(error) = socket.error.take() {
             return getsockopt(&socket.file, sockopt::SocketError).and(Err(error));
         }
+        if let Some(wait) = self.slow_down_test(thread) {
+            return Ok(wait);
+        }
+        let to = self.network.route(&socket, thread.node, wanted)?;
+        let pass = || if to == wanted { Ok(Action::Pass) } else { connect(&socket, to).and(DONE) };
         self.network.claim(&socket, thread.node)?;
         if socket.kind != Kind::Tcp {
-            return Ok(Action::Pass);
+            return pass();
         }
         let link = (thread.node, self.network.owner(Kind::Tcp, to));
         socket.peer.set(Some(link.1));
         if !self.network.blocks_connections(link) && !self.network.attempts.has(&socket) {
-            return Ok(Action::Pass);
+            return pass();
         }
         self.report.has_hit_a_call = true;
         if !self.liberties.contains(&Liberty::SilentPeers) {

@@ -11,7 +11,7 @@ use syscalls::Sysno;
 use super::action::{Action, Answer};
 use super::buffers::{Buffers, offset};
 use crate::linux::clocks::Clock;
-use crate::linux::descriptors::{Descriptor, errno};
+use crate::linux::descriptors::{Descriptor, Kind, errno};
 use crate::linux::disk::{Depth, PAGE};
 use crate::linux::machine::Machine;
 use crate::linux::places::{Place, Use};
@@ -47,7 +47,8 @@ impl Machine {
     ) -> Answer {
         let source = self.descriptor(thread.pid, source)?;
         // The kernel cannot copy most of these files either. The caller then reads them, and gets steady contents.
-        if ["/proc", "/sys"].iter().any(|folder| source.path.starts_with(folder)) {
+        let is_virtual = ["/proc", "/sys"].iter().any(|folder| source.path.starts_with(folder));
+        if is_virtual || target.kind == Kind::Mailbox {
             return Err(Errno::EINVAL);
         }
         self.note_input(&source.path);

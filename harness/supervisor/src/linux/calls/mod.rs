@@ -8,6 +8,7 @@ mod file_changes;
 mod file_facts;
 mod file_writes;
 mod futexes;
+mod mail;
 mod named_pipes;
 mod orders;
 mod polling;
@@ -89,6 +90,7 @@ impl Machine {
             exit => self.exit(thread),
             getrusage | times | sysinfo | getcpu | sched_getaffinity => self.describe(thread, call),
             shmctl => processes::describe_segment(thread),
+            uname => self.name_host(thread, a),
             sched_setaffinity => DONE,
             // The answer for files that cannot be spliced, upon which callers read and write.
             splice | tee | vmsplice => self.deny(thread, call, Errno::EINVAL),

@@ -70,6 +70,7 @@ impl Machine {
             Order::Start { node, directory } => {
                 thread.node_of_child = Some(place(node)?);
                 self.nodes[place(node)?].disk.directory = directory;
+                self.nodes[place(node)?].listens = false;
                 self.restore_power(place(node)?);
             }
             Order::Cut { from, to, is_cut: true } => {
@@ -113,6 +114,14 @@ impl Machine {
             Order::Crashes => {
                 return Ok(serde_json::to_string(&std::mem::take(&mut self.crashes))?);
             }
+            Order::Listens { node } if self.nodes[place(node)?].listens => {
+                return Ok("yes".to_owned());
+            }
+            Order::Listens { .. } => {}
+            Order::Subjects => {
+                return Ok(self.mailbox.subjects.iter().map(|one| format!("{one}\n")).collect());
+            }
+            Order::Test { latency_ms } => self.network.latency = Some(length(latency_ms)),
             Order::Reseed(seed) => {
                 self.random.seed(seed);
                 self.nodes.iter_mut().for_each(|node| node.random = self.random.fork());

@@ -41,6 +41,14 @@ pub(super) fn describe_segment(thread: &mut Thread) -> Answer {
 }
 
 impl Machine {
+    /// Answers `uname` with the host name of the node.
+    pub(super) fn name_host(&mut self, thread: &mut Thread, address: u64) -> Answer {
+        thread.tracee.execute()?;
+        let Some(name) = self.network.hosts.name_of(thread.node) else { return DONE };
+        let field = address + offset_of!(libc::utsname, nodename) as u64;
+        thread.tracee.write(field, &[name.as_bytes(), &[0]].concat()).and(DONE)
+    }
+
     pub(super) fn await_child(&mut self, thread: &mut Thread, call: Sysno) -> Answer {
         let mut arguments = thread.arguments();
         let options = if call == Sysno::wait4 { 2 } else { 3 };

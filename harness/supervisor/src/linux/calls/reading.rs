@@ -24,7 +24,9 @@ impl Machine {
         let (descriptor, flags) =
             (self.descriptor(thread.pid, number)?, message_flags(thread, call));
         match descriptor.kind {
-            Kind::File | Kind::Control => return self.read_file(thread, call, &descriptor),
+            Kind::File | Kind::Control | Kind::Mailbox => {
+                return self.read_file(thread, call, &descriptor);
+            }
             Kind::Random => return self.random_bytes(thread, &Buffers::of(thread, call)?),
             _ if self.signal_file(&descriptor).is_none() => {}
             _ if call == Sysno::read => return self.read_signal(thread, descriptor),

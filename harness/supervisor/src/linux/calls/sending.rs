@@ -15,7 +15,7 @@ use super::buffers::{Buffers, CHUNK, message_flags, offset};
 use super::sockets::address;
 use crate::linux::descriptors::{Descriptor, Kind, errno};
 use crate::linux::machine::Machine;
-use crate::linux::network::{Link, Message, peer_address};
+use crate::linux::network::{Link, Message, OUTSIDE, peer_address, send_to};
 use crate::linux::threads::Thread;
 
 /// Largest payload of UDP over IPv4. The kernel answers for larger ones.
@@ -26,6 +26,7 @@ impl Machine {
         let descriptor = self.descriptor(thread.pid, thread.arguments()[0])?;
         match descriptor.kind {
             Kind::Control => self.execute_order(thread, &descriptor),
+            Kind::Mailbox => self.post(thread, call),
             // The answer of old kernels, upon which callers read and write.
             Kind::Udp if call == Sysno::sendfile => self.deny(thread, call, Errno::EINVAL),
             Kind::File if call == Sysno::sendfile => {
@@ -77,7 +78,11 @@ impl Machine {
         socket: &Rc<Descriptor>,
         link: Link,
     ) -> Answer {
-        self.report.has_hit_a_call = true;
+        // The latency of a test is no fault.
+        match link.0 {
+            OUTSIDE => self.report.requests += 1,
+            _ => self.report.has_hit_a_call = true,
+        }
         let buffers = Buffers::of(thread, call)?;
         let wanted =
             if call == Sysno::sendfile { thread.arguments()[3] as usize } else { buffers.length() };
@@ -133,9 +138,11 @@ impl Machine {
         call: Sysno,
         socket: &Rc<Descriptor>,
     ) -> Answer {
-        self.network.claim(socket, thread.node)?;
-        if self.network.is_healthy() {
-            return Ok(Action::Pass);
+        if self.network.is_clear_for(thread.node) && self.network.hosts.names.is_empty() {
+            return self.network.claim(socket, thread.node).map(|()| Action::Pass);
+        }
+        if let Some(wait) = self.slow_down_test(thread) {
+            return Ok(wait);
         }
         let [number, header, .., name, length] = thread.arguments();
         let [name, length] = match call {
@@ -143,14 +150,23 @@ impl Machine {
             Sysno::sendmsg | Sysno::sendmmsg => thread.tracee.words(header)?,
             _ => [0, 0],
         };
-        let to = if name == 0 { peer_address(socket).ok() } else { address(thread, name, length) };
+        let wanted =
+            if name == 0 { peer_address(socket).ok() } else { address(thread, name, length) };
+        let to = wanted.map(|to| self.network.route(socket, thread.node, to)).transpose()?;
+        let is_redirected = to != wanted;
+        self.network.claim(socket, thread.node)?;
         let bytes = Buffers::of(thread, call)?.gather(thread)?;
         let Some(to) = to.filter(|_| bytes.len() <= LARGEST_DATAGRAM) else {
             return Ok(Action::Pass);
         };
         let (link, count) = ((thread.node, self.network.owner(Kind::Udp, to)), bytes.len());
-        match (self.network.is_cut(link), self.network.delay(link), call) {
+        let is_of_test = link.0 == OUTSIDE && self.network.delay(link) > 0;
+        self.report.requests += u64::from(is_of_test);
+        // A held datagram is lost if its socket is closed, which no test expects.
+        let delay = if is_of_test { 0 } else { self.network.delay(link) };
+        match (self.network.is_cut(link), delay, call) {
             (true, ..) => {}
+            (_, 0, _) if is_redirected => return sent(thread, call, send_to(socket, &bytes, to)?),
             (_, 0, Sysno::sendmmsg) => {
                 return thread.tracee.execute_as(call, &[number, header, 1]).map(Action::Return);
             }

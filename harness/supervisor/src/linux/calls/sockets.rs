@@ -10,9 +10,10 @@ use syscalls::Sysno;
 
 use super::action::{Action, Answer, DONE};
 use super::connecting::take_error;
+use crate::linux::descriptors::Descriptor;
 use crate::linux::loopback::BACKLOG;
 use crate::linux::machine::Machine;
-use crate::linux::network::{Message, OUTSIDE};
+use crate::linux::network::{self, Message, OUTSIDE};
 use crate::linux::threads::Thread;
 
 /// Options of TCP that would start a timer of the kernel, or that the supervisor uses itself.
@@ -32,6 +33,7 @@ impl Machine {
         let socket = self.descriptor(thread.pid, number)?;
         match (call, second as i32) {
             (Sysno::listen, _) => {
+                self.nodes[thread.node].listens = true;
                 if socket.is_internet() {
                     self.network.claim(&socket, thread.node)?;
                 } else if thread.node != OUTSIDE {
@@ -54,13 +56,10 @@ impl Machine {
             (Sysno::getsockopt, libc::SOL_SOCKET) if third as i32 == libc::SO_ERROR => {
                 take_error(thread, &socket)
             }
-            (Sysno::bind, _) => {
-                match address(thread, second, third) {
-                    Some(own) if own.port() == 0 => self.network.bind_anywhere(&socket, own)?,
-                    _ => drop(thread.tracee.execute()?),
-                }
-                self.network.claim(&socket, thread.node).and(DONE)
-            }
+            (Sysno::bind, _) => match address(thread, second, third) {
+                Some(wanted) => self.bind(thread, &socket, wanted),
+                None => Ok(Action::Pass),
+            },
             (Sysno::connect, _) => match address(thread, second, third) {
                 Some(to) => self.connect(thread, socket, to),
                 None => Ok(Action::Pass),
@@ -77,6 +76,21 @@ impl Machine {
             }
             _ => Ok(Action::Pass),
         }
+    }
+
+    fn bind(&mut self, thread: &mut Thread, socket: &Descriptor, wanted: SocketAddr) -> Answer {
+        let moved = self.network.place_of_bind(socket, thread.node, wanted)?;
+        match moved {
+            _ if wanted.port() == 0 => {
+                self.network.bind_anywhere(socket, moved.unwrap_or(wanted))?
+            }
+            Some(own) => network::bind(socket, own)?,
+            None => drop(thread.tracee.execute()?),
+        }
+        if moved.is_some() {
+            self.network.note_port(socket, thread.node)?;
+        }
+        self.network.claim(socket, thread.node).and(DONE)
     }
 }
 

@@ -5,11 +5,10 @@
 
 use std::io;
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener, TcpStream};
-use std::os::fd::AsRawFd;
 use std::rc::Rc;
 
 use nix::errno::Errno;
-use nix::sys::socket::{self, Backlog, SockaddrStorage, getsockopt, sockopt};
+use nix::sys::socket::{self, Backlog, getsockopt, sockopt};
 
 use super::Link;
 use crate::linux::clocks::{SECOND, Time};
@@ -78,7 +77,7 @@ impl Attempts {
 }
 
 fn connect(socket: &Descriptor, to: SocketAddr) -> nix::Result<()> {
-    socket.without_blocking(|| socket::connect(socket.file.as_raw_fd(), &SockaddrStorage::from(to)))
+    socket.without_blocking(|| super::connect(socket, to))
 }
 
 /// A listener with a full queue drops all further attempts in silence. A backlog of 1 has room for two connections.

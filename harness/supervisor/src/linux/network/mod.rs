@@ -1,6 +1,7 @@
 //! Which node has which address, and what the faults of links do to the traffic between nodes.
 
 mod attempts;
+mod hosts;
 mod queue;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -15,6 +16,7 @@ use nix::sys::socket::{self, SockaddrStorage, getsockopt, sockopt};
 use rustc_hash::FxHashMap;
 
 use self::attempts::Attempts;
+use self::hosts::Hosts;
 pub(super) use self::queue::Message;
 use self::queue::Queue;
 use super::clocks::Time;
@@ -46,10 +48,19 @@ pub(super) struct Network {
     /// The nodes that have lost power without a word, and have not been started again.
     pub powerless: BTreeSet<usize>,
     pub attempts: Attempts,
+    pub hosts: Hosts,
+    /// Once a test runs, the time that each of its messages takes to a node.
+    pub latency: Option<Time>,
     queues: Vec<Queue>,
 }
 
 impl Network {
+    pub fn new(host_names: Vec<String>) -> Network {
+        let mut network = Network::default();
+        network.hosts.names = host_names;
+        network
+    }
+
     /// Binds a socket to the next free port.
     pub fn bind_anywhere(
         &mut self,
@@ -61,7 +72,7 @@ impl Network {
                 EPHEMERAL_PORTS.start + (self.ports_tried % EPHEMERAL_PORTS.len()) as u16,
             );
             self.ports_tried += 1;
-            match socket::bind(socket.file.as_raw_fd(), &SockaddrStorage::from(address)) {
+            match bind(socket, address) {
                 Err(Errno::EADDRINUSE) => {}
                 result => return result,
             }
@@ -71,7 +82,7 @@ impl Network {
 
     /// Gives a socket a port if it has none, and notes that its address belongs to `node`.
     pub fn claim(&mut self, socket: &Descriptor, node: usize) -> nix::Result<()> {
-        let own = || internet(socket::getsockname(socket.file.as_raw_fd()));
+        let own = || own_address(socket);
         if own()?.port() == 0 {
             self.bind_anywhere(socket, own()?)?;
         }
@@ -107,6 +118,11 @@ impl Network {
             && self.queues.is_empty()
     }
 
+    /// Whether all that a node sends arrives at once.
+    pub fn is_clear_for(&self, node: usize) -> bool {
+        self.is_healthy() && (node != OUTSIDE || self.latency.is_none())
+    }
+
     /// Whether nothing arrives on a link.
     pub fn is_cut(&self, link @ (from, to): Link) -> bool {
         self.cuts.contains(&link) || from != OUTSIDE && self.powerless.contains(&to)
@@ -119,7 +135,11 @@ impl Network {
 
     pub fn delay(&self, (from, to): Link) -> Time {
         let of = |node| self.delays.get(&node).copied().unwrap_or(0);
-        if from == to || from == OUTSIDE || to == OUTSIDE { 0 } else { of(from) + of(to) }
+        match (from, to) {
+            _ if from == to || to == OUTSIDE => 0,
+            (OUTSIDE, _) => self.latency.unwrap_or(0),
+            _ => of(from) + of(to),
+        }
     }
 
     pub fn holds(&self, socket: &Descriptor) -> bool {
@@ -128,7 +148,7 @@ impl Network {
 
     /// Returns the link of a TCP connection, if what `node` sends through it must be held.
     pub fn faulty_link(&self, socket: &Descriptor, node: usize) -> Option<Link> {
-        if self.is_healthy() {
+        if self.is_clear_for(node) {
             return None;
         }
         let link = (node, self.peer(socket)?);
@@ -203,6 +223,23 @@ impl Network {
         (self.queues, self.attempts) = (queues, attempts);
         next.into_iter().chain(timeout).min()
     }
+}
+
+pub(super) fn bind(socket: &Descriptor, address: SocketAddr) -> nix::Result<()> {
+    socket::bind(socket.file.as_raw_fd(), &SockaddrStorage::from(address))
+}
+
+pub(super) fn connect(socket: &Descriptor, address: SocketAddr) -> nix::Result<()> {
+    socket::connect(socket.file.as_raw_fd(), &SockaddrStorage::from(address))
+}
+
+pub(super) fn send_to(socket: &Descriptor, bytes: &[u8], to: SocketAddr) -> nix::Result<usize> {
+    let flags = socket::MsgFlags::MSG_DONTWAIT;
+    socket::sendto(socket.file.as_raw_fd(), bytes, &SockaddrStorage::from(to), flags)
+}
+
+fn own_address(socket: &Descriptor) -> nix::Result<SocketAddr> {
+    internet(socket::getsockname(socket.file.as_raw_fd()))
 }
 
 pub(super) fn peer_address(socket: &Descriptor) -> nix::Result<SocketAddr> {

@@ -6,7 +6,7 @@ use std::os::fd::AsRawFd;
 use std::rc::Rc;
 
 use nix::errno::Errno;
-use nix::sys::socket::{self, MsgFlags, Shutdown, SockaddrStorage};
+use nix::sys::socket::{self, MsgFlags, Shutdown};
 
 use super::Link;
 use crate::linux::clocks::Time;
@@ -89,9 +89,7 @@ impl Queue {
                     }
                     _ => {}
                 },
-                Message::Datagram(bytes, to) => {
-                    let _ = socket::sendto(number, bytes, &SockaddrStorage::from(*to), flags);
-                }
+                Message::Datagram(bytes, to) => drop(super::send_to(&self.socket, bytes, *to)),
                 Message::Shutdown(how) => drop(socket::shutdown(number, *how)),
                 Message::Close => {}
             }
