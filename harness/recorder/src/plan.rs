@@ -80,7 +80,8 @@ pub struct Plan {
     pub credentials: Credentials,
     /// The shell command of each node, in place of the system's own.
     pub node_command: Option<String>,
-    /// The host name of each node. Without any, the nodes share `localhost`.
+    /// The host name of each node, followed by those of helpers, which no fault hits. Without any, the nodes share
+    /// `localhost`.
     pub hosts: Vec<String>,
     /// The user's commands that run in place of the clients.
     pub test: Option<Test>,
@@ -228,7 +229,7 @@ impl Plan {
     /// Refuses plans that no system can carry out.
     pub(crate) fn check(&self) -> Result<(), Error> {
         let refuse = |what: &str| Err(Error::Plan(what.to_owned()));
-        if !(1..=MOST_NODES).contains(&self.nodes) {
+        if !(1..=MOST_NODES).contains(&self.nodes) || self.hosts.len() > MOST_NODES {
             return refuse(&format!("the number of nodes must be from 1 to {MOST_NODES}"));
         }
         if self.clients == 0 || self.clients > MOST_CLIENTS {

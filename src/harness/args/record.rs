@@ -113,7 +113,10 @@ pub(crate) struct RecordArgs {
     /// A file with a line `name: command` for each node. Each node has that host name, and an address of its own
     #[arg(long, value_name = "FILE", conflicts_with_all = ["endpoints", "node_command", "nodes"])]
     pub(crate) procfile: Option<PathBuf>,
-    /// The names in that file.
+    /// Names in that file that no fault hits, such as a monitor, separated by commas. These may end with the exit code 0
+    #[arg(long, value_name = "NAMES", value_delimiter = ',', requires = "procfile")]
+    pub(crate) spare: Vec<String>,
+    /// All names in that file, with the spared ones last.
     #[arg(skip)]
     pub(crate) hosts: Vec<String>,
     /// Shell command that makes one cluster of these nodes, once all of them listen

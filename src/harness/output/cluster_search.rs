@@ -225,6 +225,9 @@ impl Finding {
             (faults, _) => format!("{faults} and {}", counted(operations, "operation")),
         };
         let shrunk = match self.origin.repeats {
+            Some(true) if faults_at_first == 0 && operations_at_first == self.operations => {
+                String::new()
+            }
             Some(true) => format!(
                 "from {} to {}, in {}{}",
                 size(faults_at_first, operations_at_first),

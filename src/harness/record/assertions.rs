@@ -12,8 +12,9 @@ use super::symptoms::{Symptom, lines};
 use crate::harness::output::search_coverage::{AssertionKind, Observed};
 use crate::shared::output::style::one_line;
 
-/// The SDK for Go reports this as false if it cannot load the library of Antithesis. That says nothing about a program.
-const ABOUT_THE_SDK: &str = "Go application under test compiled with CGO enabled";
+/// The assertions of the SDK for Go about its own instrumentation, which say nothing about a program.
+const ABOUT_THE_SDK: [&str; 2] =
+    ["Go application under test compiled with CGO enabled", "init_coverage_module() invoked"];
 
 /// Number of characters that a report keeps at each end of long details. The file has all.
 const KEPT_AT_EACH_END: usize = 400;
@@ -68,7 +69,8 @@ impl Assertions {
     fn add(&mut self, text: &str) -> Result<(), serde_json::Error> {
         let line: SdkLine = serde_json::from_str(text)?;
         let message: Message = serde_json::from_str(&line.text)?;
-        let Some(assertion) = message.antithesis_assert.filter(|one| one.message != ABOUT_THE_SDK)
+        let Some(assertion) =
+            message.antithesis_assert.filter(|one| !ABOUT_THE_SDK.contains(&&*one.message))
         else {
             return Ok(());
         };

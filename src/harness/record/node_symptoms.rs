@@ -133,9 +133,8 @@ impl<'a> Nodes<'a> {
     }
 
     fn abort(&self, fault: &RecordedFault) -> Symptom {
-        let node = (0..self.description.nodes)
-            .find(|node| Plan::node_name(*node) == fault.nodes)
-            .unwrap_or(0);
+        let mut processes = 0..self.description.node_commands.len();
+        let node = processes.find(|node| Plan::node_name(*node) == fault.nodes).unwrap_or(0);
         let how = fault.note.split(';').next().unwrap_or_default();
         let signal = how.split_once(DIED_OF).map(|(_, signal)| signal);
         // After a signal, an ordinary last line has nothing to do with it.
@@ -162,7 +161,8 @@ impl<'a> Nodes<'a> {
     /// Returns the first line of each alarm.
     fn alarms(&self, texts: &[String]) -> Vec<Symptom> {
         let mut all: Vec<Symptom> = Vec::new();
-        let (nodes, are_expected) = (0..self.description.nodes, self.has_broken_disk());
+        let (nodes, are_expected) =
+            (0..self.description.node_commands.len(), self.has_broken_disk());
         for (node, (at, line)) in
             nodes.flat_map(|node| self.logs.lines(node).map(move |line| (node, line)))
         {

@@ -4,6 +4,7 @@ use formats::passwords::Passwords;
 use recorder::seeded::TestSuite;
 use recorder::{Plan, Procfile, Program, System};
 
+use super::unknown;
 use crate::harness::args::RecordArgs;
 use crate::shared::runtime::error::{Failure, Kind};
 
@@ -14,12 +15,21 @@ pub(super) fn with_procfile(args: &RecordArgs) -> Result<RecordArgs, Failure> {
         return Err(Failure::new(Kind::Usage, "--procfile needs --search or --deterministic"));
     }
     let procfile = Procfile::read(path)?;
-    let named = procfile.names.iter().position(|name| Some(name) == args.target.as_ref());
+    let mut hosts = procfile.names();
+    if let Some(name) = args.spare.iter().find(|name| !hosts.contains(name)) {
+        return Err(unknown("node", name, &Vec::from_iter(hosts.iter().map(String::as_str))));
+    }
+    hosts.sort_by_key(|name| args.spare.contains(name));
+    let nodes = hosts.partition_point(|name| !args.spare.contains(name));
+    if nodes == 0 {
+        return Err(Failure::new(Kind::Usage, "--spare leaves no node that a fault could hit"));
+    }
+    let named = hosts.iter().position(|name| Some(name) == args.target.as_ref());
     Ok(RecordArgs {
-        nodes: Some(procfile.names.len()),
+        nodes: Some(nodes),
         node_command: Some(procfile.node_command()),
         target: named.map(Plan::node_name).or(args.target.clone()),
-        hosts: procfile.names,
+        hosts,
         ..args.clone()
     })
 }

@@ -150,6 +150,7 @@ impl Runner<'_> {
 fn activity_of(run: &Progress) -> String {
     let (status, operations) = (run.status(), run.counts().operations);
     match (status.is_empty(), operations) {
+        (true, 0) if run.counts().faults > 0 => "between two faults".to_owned(),
         (true, 0) => "starting".to_owned(),
         (false, 0) => status,
         (true, _) => format!("at {}", counted(operations, "operation")),

@@ -254,13 +254,15 @@ pub(crate) struct Layout<'a> {
     pub(crate) network: &'a Arc<Network>,
     /// Names and values of further settings for each node.
     pub(crate) settings: &'a [(String, String)],
-    /// The host name of each node, if they have any.
+    /// The host name of each node and of each helper, if they have any.
     pub(crate) hosts: &'a [String],
 }
 
 /// A cluster of processes. `nodes` is empty if the cluster was already running before the recording.
 pub(crate) struct Cluster {
     pub(crate) nodes: Vec<Node>,
+    /// The processes of a Procfile that no fault hits.
+    helpers: Vec<Node>,
     pub(crate) endpoints: Vec<String>,
     pub(crate) network: Arc<Network>,
     keep_data: bool,
@@ -272,7 +274,7 @@ impl Cluster {
     fn end(&mut self, output: &Output) {
         if output.environment.has_virtual_time() {
             // The logs would otherwise end with the nodes' complaints about each other's deaths.
-            self.nodes.iter_mut().for_each(Node::pause);
+            self.nodes.iter_mut().chain(&mut self.helpers).for_each(Node::pause);
         }
         self.nodes.iter_mut().for_each(Node::kill);
     }
@@ -281,7 +283,7 @@ impl Cluster {
 impl Drop for Cluster {
     fn drop(&mut self) {
         self.network.close();
-        for node in &mut self.nodes {
+        for node in self.nodes.iter_mut().chain(&mut self.helpers) {
             node.kill();
             if !self.keep_data {
                 let _ = node.wipe();
@@ -326,12 +328,14 @@ pub(crate) fn record(
         let network = Arc::new(Network::new(plan.nodes, Arc::clone(&output.environment)));
         let mut endpoints = plan.endpoints.clone();
         endpoints.resize(plan.nodes, String::new());
-        Cluster { nodes: Vec::new(), endpoints, network, keep_data: true, roles: Roles::default() }
+        let (nodes, helpers) = (Vec::new(), Vec::new());
+        Cluster { nodes, helpers, endpoints, network, keep_data: true, roles: Roles::default() }
     };
     let keys = workload::keys(plan.object, plan.rate, plan.duration);
     let setup = Setup { endpoints: cluster.endpoints.clone(), prefix: prefix(), keys };
+    let processes = cluster.nodes.iter().chain(&cluster.helpers);
     let mut recorded = RecordedCluster {
-        commands: cluster.nodes.iter().map(|node| own_nodes::masked(&node.command)).collect(),
+        commands: processes.map(|node| own_nodes::masked(&node.command)).collect(),
         endpoints: if is_ours { &cluster.endpoints } else { &plan.endpoints }.clone(),
         prefix: (!is_ours).then(|| setup.prefix.clone()),
         ..RecordedCluster::default()

@@ -20,6 +20,7 @@ impl FaultInjector<'_> {
         for Crash { node, program, signal } in &crashes {
             self.record_end(kind, *node, &format!("`{program}` {}", died_of(*signal)));
         }
+        self.notice_failed_helpers(&crashes);
         for node in 0..self.cluster.nodes.len() {
             let has_crashed = crashes.iter().any(|crash| crash.node == node);
             let end =
@@ -43,6 +44,18 @@ impl FaultInjector<'_> {
                     }
                     self.aborted[node] = Some(with_log(&how, node));
                 }
+            }
+        }
+    }
+
+    /// A helper may end once its work is done, but not with an error.
+    fn notice_failed_helpers(&mut self, crashes: &[Crash]) {
+        for place in 0..self.cluster.helpers.len() {
+            let (node, helper) = (self.plan.nodes + place, &mut self.cluster.helpers[place]);
+            let Some(end) = helper.ended().filter(|end| !end.is_success()) else { continue };
+            helper.kill();
+            if crashes.iter().all(|crash| crash.node != node) {
+                self.record_end(ABORT, node, &end.to_string());
             }
         }
     }

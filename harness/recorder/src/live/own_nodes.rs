@@ -56,8 +56,8 @@ struct Addresses {
 
 /// Chooses ports and opens proxies. Returns the nodes, each of which runs `command`.
 pub(crate) fn members(command: &[String], layout: &mut Layout<'_>) -> Result<Vec<Member>, Error> {
-    let all = if layout.hosts.is_empty() { on_localhost(layout)? } else { on_hosts(layout.nodes) };
-    let endpoints = listed(all.iter().map(|own| &own.for_clients));
+    let all = if layout.hosts.is_empty() { on_localhost(layout)? } else { on_hosts(layout) };
+    let endpoints = listed(all[..layout.nodes].iter().map(|own| &own.for_clients));
     let member = |(node, own): (usize, &Addresses)| {
         let (endpoint, host) = (own.for_clients.to_string(), layout.hosts.get(node));
         // `setsid` gives the node a process group of its own, so that faults also hit the processes that it starts.
@@ -96,12 +96,14 @@ fn on_localhost(layout: &mut Layout<'_>) -> Result<Vec<Addresses>, Error> {
     Ok(all)
 }
 
-fn on_hosts(nodes: usize) -> Vec<Addresses> {
+fn on_hosts(layout: &Layout<'_>) -> Vec<Addresses> {
     let at = |node: usize, offset: u16| {
         SocketAddr::new(host_address(node).into(), FIRST_PORT + PORT_STEP * node as u16 + offset)
     };
-    let peers = Vec::from_iter((0..nodes).map(|node| at(node, 1)));
-    (0..nodes).map(|node| Addresses { for_clients: at(node, 0), peers: peers.clone() }).collect()
+    let peers = Vec::from_iter((0..layout.nodes).map(|node| at(node, 1)));
+    (0..layout.hosts.len())
+        .map(|node| Addresses { for_clients: at(node, 0), peers: peers.clone() })
+        .collect()
 }
 
 fn listed<'a>(addresses: impl Iterator<Item = &'a SocketAddr>) -> String {

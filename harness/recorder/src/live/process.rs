@@ -80,6 +80,10 @@ impl End {
         Some(self.0.code()? - 128).filter(|signal| CRASH_SIGNALS.contains(signal))
     }
 
+    pub(crate) fn is_success(self) -> bool {
+        self.0.success()
+    }
+
     pub(crate) fn is_crash(self) -> bool {
         self.crash_signal().is_some()
     }

@@ -56,7 +56,7 @@ fn is_port_in_use(error: &Error) -> bool {
 
 fn try_start(launcher: &dyn Launcher, plan: &Plan, output: &Output) -> Result<Cluster, Error> {
     let network = Arc::new(Network::new(plan.nodes, Arc::clone(&output.environment)));
-    let names: Vec<String> = (0..plan.nodes).map(Plan::node_name).collect();
+    let names: Vec<String> = (0..plan.nodes.max(plan.hosts.len())).map(Plan::node_name).collect();
     // The commands and configuration files of nodes need absolute paths.
     let place = std::fs::canonicalize(&output.directory)
         .map_err(|error| Error::file(&output.directory, error))?;
@@ -76,18 +76,20 @@ fn try_start(launcher: &dyn Launcher, plan: &Plan, output: &Output) -> Result<Cl
     };
     let members = launcher.members(&mut layout).inspect_err(|_| network.close())?;
     layout.ports.release();
-    let endpoints = members.iter().map(|member| member.endpoint.clone()).collect();
+    let endpoints = members[..plan.nodes].iter().map(|member| member.endpoint.clone()).collect();
     let nodes = members.into_iter().enumerate().zip(directories);
     let nodes = nodes
         .map(|((index, member), directory)| Node::new(index, member.command, directory, output));
+    let mut nodes = Vec::from_iter(nodes);
     let mut cluster = Cluster {
-        nodes: nodes.collect(),
+        helpers: nodes.split_off(plan.nodes),
+        nodes,
         endpoints,
         network,
         keep_data: plan.keep_data,
         roles: Roles::default(),
     };
-    for node in &mut cluster.nodes {
+    for node in cluster.helpers.iter_mut().chain(&mut cluster.nodes) {
         node.name = with_host_names(&node.name, &plan.hosts);
         node.write_ahead_log = launcher.write_ahead_log();
         node.start()?;

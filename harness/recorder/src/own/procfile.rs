@@ -10,9 +10,8 @@ const LONGEST_NAME: usize = 63;
 /// The nodes of a `Procfile`.
 #[derive(Debug, Default)]
 pub struct Procfile {
-    /// The host name of each node.
-    pub names: Vec<String>,
-    commands: Vec<String>,
+    /// The host name and the command of each node.
+    nodes: Vec<(String, String)>,
 }
 
 impl Procfile {
@@ -31,7 +30,7 @@ impl Procfile {
                     .map_err(|why| Error::file(path, format!("line {number} {why}")))?;
             }
         }
-        match procfile.names.is_empty() {
+        match procfile.nodes.is_empty() {
             true => Err(Error::file(path, "has no line of the form `name: command`")),
             false => Ok(procfile),
         }
@@ -50,21 +49,26 @@ impl Procfile {
             );
         }
         let is_same = |other: &str| other.eq_ignore_ascii_case(name);
-        if is_same("localhost") || self.names.iter().any(|other| is_same(other)) {
+        if is_same("localhost") || self.nodes.iter().any(|(other, _)| is_same(other)) {
             return Err(format!("has the name `{name}`, which another host has"));
         }
-        self.names.push(name.to_owned());
-        self.commands.push(command.to_owned());
+        self.nodes.push((name.to_owned(), command.to_owned()));
         Ok(())
+    }
+
+    /// Returns the host names, in the order of the file.
+    #[must_use]
+    pub fn names(&self) -> Vec<String> {
+        self.nodes.iter().map(|(name, _)| name.clone()).collect()
     }
 
     /// Returns one shell command for all nodes, which chooses by `QUORATE_NODE`.
     #[must_use]
     pub fn node_command(&self) -> String {
-        let case = |(name, command): (&String, &String)| {
+        let case = |(name, command): &(String, String)| {
             format!("{name}) exec sh -c {};; ", shlex::try_quote(command).unwrap_or_default())
         };
-        let cases = String::from_iter(self.names.iter().zip(&self.commands).map(case));
+        let cases = String::from_iter(self.nodes.iter().map(case));
         format!("case $QUORATE_NODE in {cases}esac")
     }
 }

@@ -91,7 +91,8 @@ pub fn serve_if_asked(own: &[&dyn System]) -> Option<ExitCode> {
 fn tell_log_sizes(recipe: &Recipe, progress: &Progress) {
     let Some(zero) = progress.zero.get().filter(|_| recipe.variation.is_some()) else { return };
     let log = |node| Path::new(DIRECTORY).join(Plan::node_name(node)).join("log");
-    let sizes = (0..recipe.nodes).map(|node| log(node).metadata().map_or(0, |about| about.len()));
+    let sizes =
+        (0..recipe.processes()).map(|node| log(node).metadata().map_or(0, |about| about.len()));
     tell(&Message::LogSizes(LogSizes {
         at_ns: zero.elapsed().as_nanos() as u64,
         bytes: sizes.collect(),

@@ -57,7 +57,7 @@ pub struct Recipe {
     pub(super) watchers: Vec<Watcher>,
     pub(super) settings: Vec<(String, String)>,
     pub(super) node_command: Option<String>,
-    /// The host name of each node, if they come from a Procfile.
+    /// The host name of each node and of each helper, if they come from a Procfile.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub hosts: Vec<String>,
     /// The commands that run in place of the clients.
@@ -159,9 +159,15 @@ impl Recipe {
         self.working_directory = std::env::current_dir().unwrap_or_else(|_| "/".into());
     }
 
+    /// Returns the number of nodes and helpers.
+    #[must_use]
+    pub fn processes(&self) -> usize {
+        self.nodes.max(self.hosts.len())
+    }
+
     /// Returns the paths of the logs within the recording.
     pub(super) fn logs(&self) -> impl Iterator<Item = String> + use<> {
-        let of_nodes = (0..self.nodes).map(|node| format!("{}/log", Plan::node_name(node)));
+        let of_nodes = (0..self.processes()).map(|node| format!("{}/log", Plan::node_name(node)));
         let lanes = if self.test.is_some() { self.clients + 1 } else { 0 };
         let of_commands = ["clients.log", "commands.log"].map(str::to_owned).into_iter();
         of_commands.chain(of_nodes).chain((0..lanes).map(log_of_lane))

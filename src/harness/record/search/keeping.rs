@@ -113,7 +113,7 @@ impl FindingStore<'_> {
             setup: run.recipe.summary(),
             operations: run.operations(),
             faults: run.diagnosis.injected().cloned().collect(),
-            logs: (0..run.recipe.nodes).flat_map(excerpt).collect(),
+            logs: (0..run.recipe.processes()).flat_map(excerpt).collect(),
             replay: format!("{} replay {place}{trust}", self.examiner.context.program()),
             page: run.directory.join("report.html"),
             directory: run.directory.clone(),

@@ -152,7 +152,7 @@ impl Run<'_> {
         listeners: &[usize],
     ) {
         let progress = &self.output.progress;
-        progress.set_status("waiting for the end of the test");
+        progress.set_status("running the test, without faults");
         if self.test.cuts_short {
             self.commands.kill(|stage| stage != Stage::Anytime, &Killed::OnPurpose);
         }
