@@ -29,8 +29,8 @@ fn search(store: &str, mistake: &str, options: &str) -> (i32, Value) {
 
 /// Skipping the finding saves the time of shrinking.
 fn assert_loses_data(store: &str, mistake: &str, options: &str) {
-    let (_, report) = search(store, mistake, &format!("{options} --skip not-linearizable"));
-    assert!(report["skipped"]["not-linearizable"].as_u64() > Some(0), "{mistake}: {report}");
+    let (_, report) = search(store, mistake, &format!("{options} --skip lost-write,stale-read"));
+    assert!(report["skipped"]["lost-write"].as_u64() > Some(0), "{mistake}: {report}");
 }
 
 #[test]

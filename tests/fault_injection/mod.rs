@@ -1,6 +1,7 @@
 //! The command `record`, on simulated and on real clusters.
 
 mod harsh_machines;
+mod own_tests;
 mod planted_servers;
 mod record;
 mod record_deterministically;
@@ -11,4 +12,5 @@ mod record_with_credentials;
 mod recordings_end;
 mod search;
 mod stale_reads;
+mod workshop;
 mod zookeeper_lost_writes;

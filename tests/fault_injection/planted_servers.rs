@@ -5,65 +5,17 @@
 use std::io::{BufRead, BufReader};
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
-use std::process::{Command, Stdio};
+use std::process::Stdio;
 
 use serde_json::{Value, json};
-use tempfile::TempDir;
 
-use crate::common::quorate;
+use super::workshop::{SERVERS, Workshop, result};
 use crate::common::record_command::{assert_nowhere, lines_of};
-
-const SERVERS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fault_injection/servers");
 
 /// Options for a short recording of one node.
 const SHORT: &str = "--nodes 1 --seconds 3 --rate 20 --clients 2 --faults none";
 
-/// A working directory with the programs `kv`, `kv_client` and `store`.
-struct Workshop(TempDir);
-
 impl Workshop {
-    fn new() -> Workshop {
-        // In /tmp, the files of a node would belong to its disk.
-        let folder = tempfile::tempdir_in(env!("CARGO_TARGET_TMPDIR")).unwrap();
-        for name in ["kv", "kv_client", "store"] {
-            let mut compiler = Command::new("cc");
-            compiler.args(["-w", "-pthread", "-o", name, &format!("{SERVERS}/{name}.c")]);
-            assert!(compiler.current_dir(&folder).status().unwrap().success());
-        }
-        Workshop(folder)
-    }
-
-    fn path(&self, name: &str) -> std::path::PathBuf {
-        self.0.path().join(name)
-    }
-
-    fn quorate(&self, words: &str) -> Command {
-        let mut command = Command::new(quorate());
-        command.args(words.split_whitespace()).args(["--format", "json"]).current_dir(&self.0);
-        command.env("TOKEN", "made-up");
-        command
-    }
-
-    /// Returns the command that records the server of `node` into the folder `out`, which it empties.
-    fn recorder(&self, options: &str, node: &str) -> Command {
-        drop(std::fs::remove_dir_all(self.path("out")));
-        let (system, client) = match node.starts_with("./store") {
-            true => ("redis", &[][..]),
-            false => ("command", &["--", "./kv_client"][..]),
-        };
-        let mut command = self.quorate(&format!("record {system} --out out {options}"));
-        command.args(["--node-command", node]).args(client);
-        command
-    }
-
-    fn record(&self, options: &str, node: &str) -> (i32, Value) {
-        result(self.recorder(options, node))
-    }
-
-    fn replay(&self, folder: &str) -> (i32, Value) {
-        result(self.quorate(&format!("replay {folder} --trust")))
-    }
-
     /// Asserts that the first run of a default search has a finding. Skipping it saves the time of shrinking.
     fn assert_found_at_once(&self, node: &str, options: &str, name: &str) {
         let (_, report) = self.record(&format!("--search --runs 1 --skip {name} {options}"), node);
@@ -80,19 +32,13 @@ impl Workshop {
     }
 }
 
-fn result(mut command: Command) -> (i32, Value) {
-    let output = command.output().unwrap();
-    let report = serde_json::from_slice(&output.stdout).unwrap_or_else(|_| panic!("{output:?}"));
-    (output.status.code().unwrap(), report)
-}
-
 #[test]
 #[ignore = "starts live servers"]
 fn the_first_run_of_a_default_search_finds_each_bug() {
     let workshop = Workshop::new();
     for (mode, name) in [
-        ("lease-wall", "not-linearizable"),
-        ("no-fsync /var/tmp/quorate-db", "not-linearizable"),
+        ("lease-wall", "stale-read"),
+        ("no-fsync /var/tmp/quorate-db", "lost-write"),
         ("read-only", "no-writes"),
         ("writes-hang", "no-writes"),
         ("never-rejoins", "node-out-of-service"),
@@ -179,7 +125,7 @@ fn a_finding_names_its_fault_and_its_replay_is_a_regression_test() {
     let need = json!({"fault": "power-loss", "nodes": 1, "of": 3, "without": "power-loss"});
     assert_eq!(finding["needs"], json!([need]));
 
-    let replay = || workshop.replay("out/not-linearizable");
+    let replay = || workshop.replay("out/lost-write");
     let (code, same) = replay();
     assert!(code == 1 && same["same"] == true && same["runs"] == 1, "{same}");
     std::fs::write(workshop.path("node"), "sleep 0.1; echo new; exec ./kv no-fsync").unwrap();
@@ -209,8 +155,8 @@ fn a_finding_is_saved_before_it_is_shrunk() {
             let report: Value = serde_json::from_slice(&output.stdout).unwrap();
             assert_eq!(report["findings"][0]["shrinking_cut_short"], "interrupted");
         }
-        assert!(workshop.path("out/not-linearizable/report.html").exists());
-        assert_eq!(workshop.replay("out/not-linearizable").0, 1);
+        assert!(workshop.path("out/lost-write/report.html").exists());
+        assert_eq!(workshop.replay("out/lost-write").0, 1);
     }
 }
 
@@ -303,4 +249,38 @@ fn no_secret_reaches_a_file_that_others_can_read() {
     assert_eq!(saved.metadata().unwrap().permissions().mode() & 0o777, 0o600);
     std::fs::remove_file(saved).unwrap();
     assert_nowhere("unrecognised", &workshop.path("out"));
+}
+
+#[test]
+#[ignore = "starts live servers"]
+fn a_skipped_stale_read_or_duplicate_hides_no_loss() {
+    let workshop = Workshop::new();
+    let (_, report) = workshop.record("--search --runs 1 --skip stale-read,lost-write", "./kv lease-wall,no-fsync");
+    assert_eq!(report["skipped"], json!({"lost-write": 1, "stale-read": 1}));
+    let report = workshop.assert_passes("./kv lease-wall", "--runs 2 --faults clock --skip stale-read");
+    assert!(report["skipped"]["stale-read"] == 2, "{report}");
+    assert!(report["outcome"]["not_checked"].to_string().contains("looks like a stale read"));
+
+    for (mode, lost) in [("redelivers", 0), ("redelivers-and-forgets", 1)] {
+        let options = "--nodes 1 --runs 1 --seconds 10 --rate 20 --clients 2 --object queue --faults kill";
+        let mut search = workshop.quorate(&format!("record command --search {options} --skip duplicate,lost-write"));
+        search.args(["--node-command", &format!("/usr/bin/python3 -S '{SERVERS}/queues.py' {mode}")]);
+        search.args(["--", "/usr/bin/python3", "-S", &format!("{SERVERS}/queue_client.py")]);
+        assert_eq!(result(search).1["skipped"], json!({"duplicate": 1, "lost-write": lost}));
+    }
+}
+
+#[test]
+#[ignore = "starts live servers"]
+fn a_slow_start_is_shown_and_leads_to_fewer_and_longer_runs() {
+    let workshop = Workshop::new();
+    let node = "sleep 1; echo busy; while :; do head -c 50000000 /dev/zero | cksum > /dev/null; done";
+    let output = workshop.recorder("--search --nodes 1 --time-limit 3s", node).output().unwrap();
+    assert!(String::from_utf8_lossy(&output.stderr).contains("the first run; now starting"), "{output:?}");
+    let report: Value = serde_json::from_slice(&output.stdout).unwrap();
+    assert!(report["stopped_while"].to_string().contains("starting"), "{report}");
+
+    let node = "bash -c 'for n in {1..45000}; do [ -e / ]; [ -e / ]; done'; exec ./kv ok";
+    let report = workshop.assert_passes(node, "--nodes 1 --runs 2 --rate 5 --faults pause");
+    assert!(report["remarks"].to_string().contains("2 times as long"), "{report}");
 }

@@ -111,7 +111,7 @@ fn an_aimed_kill_finds_a_lost_write_that_other_kills_miss() {
 fn shrunk_loss(threads: usize) -> Vec<Value> {
     let options = format!("--search --faults kill --target n2 --threads {threads}");
     let (code, report, folder) = of_store("early-answer", &options);
-    assert_eq!((code, names(&report)), (1, vec!["not-linearizable"]));
+    assert_eq!((code, names(&report)), (1, vec!["lost-write"]));
     let finding = &report["findings"][0];
     let faults = finding["faults"].as_array().unwrap();
     assert!(faults.iter().any(|fault| fault["note"].to_string().contains("n2 was ")), "{finding}");
@@ -225,7 +225,7 @@ fn a_cluster_that_does_not_start_is_an_error_with_its_log() {
 #[ignore = "starts live servers"]
 fn a_report_says_what_a_loss_of_power_has_discarded() {
     let (_, report, _) = recorded("redis --search --nodes 1 --seconds 5 --set appendfsync=no", &[]);
-    assert_eq!(names(&report), ["not-linearizable"]);
+    assert_eq!(names(&report), ["lost-write"]);
     assert!(
         report["findings"][0]["faults"].to_string().contains("bytes of data/appendonly"),
         "{report}"
@@ -241,7 +241,7 @@ fn thorough_redis_cluster_loses_writes() {
     let (_, report, _) = recorded("redis --search --nodes 6", &commands);
     assert_eq!(report["findings"][0]["needs"][0]["without"], "power-loss", "{report}");
     let (_, report, _folder) = recorded("redis --search --nodes 6 --without power-loss", &commands);
-    assert_eq!(names(&report), ["not-linearizable"]);
+    assert_eq!(names(&report), ["lost-write"]);
     assert_eq!(replay(&report["findings"][0]).0, 1);
 }
 

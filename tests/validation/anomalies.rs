@@ -38,6 +38,10 @@ fn stale_reads_lost_writes_and_duplicates_have_their_names() {
             "Stale read: a returned 1 after 2 was acknowledged",
         ),
         (
+            "write 1 b; write 2 a; read 1 a; write 3 b",
+            "Stale read: a returned 1 after 2 was acknowledged",
+        ),
+        (
             "write 1 a; write 2 a; read 1 a",
             &format!("Lost write: 2 was acknowledged, but then a returned 1, {LOST}"),
         ),

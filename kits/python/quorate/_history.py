@@ -3,6 +3,8 @@
 import asyncio
 import contextlib
 import copy
+import json
+import os
 import threading
 import time
 from collections.abc import Hashable, Iterator
@@ -39,6 +41,17 @@ class Operation:
     called: int
     returned: int | None
 
+    @property
+    def is_pending(self) -> bool:
+        return self.returned is None or self.output is UNKNOWN
+
+    def line(self, **values: Any) -> str:
+        """Returns a line of a history with the client and the times of this operation, and with further fields."""
+        process = self.client if isinstance(self.client, int | str) else repr(self.client)
+        outcome = "info" if self.is_pending else "ok"
+        fields = {"process": process, "type": outcome, "invoke": self.called, "return": self.returned}
+        return json.dumps(fields | values) + "\n"
+
 
 class History(list[Operation]):
     """A list of operations that threads and tasks can share."""
@@ -56,6 +69,15 @@ class History(list[Operation]):
         returned = now()
         operation.output = snapshot(operation.output)
         operation.returned = returned
+
+    def save(self, path: str | os.PathLike[str]) -> None:
+        """Appends the operations to a file, for `quorate validate FILE -- MODEL`. Their values must fit into JSON."""
+        lines = [
+            one.line(input=one.input) if one.is_pending else one.line(input=one.input, output=one.output)
+            for one in list(self)
+        ]
+        with open(path, "a", encoding="utf-8") as file:
+            file.write("".join(lines))
 
 
 now = time.perf_counter_ns

@@ -2,7 +2,6 @@
 
 import contextlib
 import ctypes
-import json
 import os
 import socket
 import sys
@@ -60,15 +59,8 @@ def serve_model(model: Any) -> None:
 def line_of(operation: Operation, calls: Numbered) -> str:
     if not isinstance(operation, Operation):
         raise TypeError(f"a history consists of `quorate.Operation`, and not of {operation!r}")
-    is_pending = operation.returned is None or operation.output is UNKNOWN
-    fields = {
-        "process": operation.client if isinstance(operation.client, int | str) else repr(operation.client),
-        "type": "info" if is_pending else "ok",
-        "invoke": operation.called,
-        "return": operation.returned,
-        "input": calls.number((operation.input, UNKNOWN if is_pending else operation.output)),
-    }
-    return json.dumps(fields) + "\n"
+    output = UNKNOWN if operation.is_pending else operation.output
+    return operation.line(input=calls.number((operation.input, output)))
 
 
 def run_program(words: list[str], answerer: Answerer) -> tuple[int, str]:

@@ -77,6 +77,11 @@ impl<'a> Shrinker<'a> {
 
     /// Makes the faults and the machines as mild as the symptom allows. The report names what remains, so this has no limit of runs.
     fn find_cause(&mut self) -> Result<(), Failure> {
+        // A test can fail by chance, and then any fault seems to be needed, because it changes what follows.
+        self.try_seeds(SEEDS_OF_SHORT_RUNS, |recipe, attempt| {
+            let faults = recipe.fault_count();
+            (recipe.test.is_some() && faults > 0).then(|| recipe.without_faults(0..faults, 0).with_other_seed(attempt))
+        })?;
         if self.has_hit_limit {
             for kind in self.best.recipe.fault_kinds() {
                 self.try_seeds(SEEDS, |recipe, attempt| recipe.without_kind(kind, attempt))?;
