@@ -24,8 +24,7 @@ trap '' PIPE
 "#;
 
 const WRITE_ALL: &str = "for key in {1..100}; do insist SET $key $key; done";
-const READ_ALL: &str =
-    "for key in {1..100}; do insist GET $key; [ $key = \"$value\" ] || { echo $key is gone; exit 1; }; done";
+const READ_ALL: &str = "for key in {1..100}; do insist GET $key; [ $key = \"$value\" ] || { echo $key is gone; exit 1; }; done";
 
 impl Workshop {
     fn script(&self, name: &str, body: &str) {
@@ -92,7 +91,11 @@ fn a_patient_test_passes_a_correct_server_and_a_final_test_finds_a_loss() {
 fn a_test_that_fails_or_never_ends_without_faults_is_an_error() {
     let workshop = Workshop::new();
     for (body, options, words) in [
-        ("echo no table; exit 7", "", "fails even without faults: `./test` ended with exit code 7; its last output:\\n  no table"),
+        (
+            "echo no table; exit 7",
+            "",
+            "fails even without faults: `./test` ended with exit code 7; its last output:\\n  no table",
+        ),
         ("exit 7", "--skip test-failed", "fails even without faults"),
         ("ask GET a", "--final-test false", "the final test fails even without faults"),
         ("ask GET a; sleep 1000", "--timeout 20s", "the test never ends"),
@@ -120,7 +123,8 @@ fn a_test_that_the_faults_keep_from_ending_is_a_finding() {
 fn a_search_that_has_checked_nothing_is_inconclusive() {
     let workshop = Workshop::new();
     let gives_up = "for key in {1..300}; do ask SET $key 1 || exit 1; done";
-    let unreached = format!("{WRITE_ALL}; assert sometimes never false; assert sometimes unseen true false");
+    let unreached =
+        format!("{WRITE_ALL}; assert sometimes never false; assert sometimes unseen true false");
     for (body, options, words) in [
         ("sleep 3", "", "the test has sent nothing"),
         (gives_up, "--skip test-failed", "in most runs, the test has not passed"),
@@ -148,7 +152,8 @@ fn the_history_of_a_test_decides_although_the_test_gives_up() {
     let (code, report) = workshop.search("ok", records, options);
     assert!(code == 0 && report["operations"] == 8 * 120, "{report}");
     assert!(report["skipped"]["test-failed"].as_u64() > Some(0), "{report}");
-    let finding = workshop.only_finding(workshop.search("no-fsync", records, options), "stale-read");
+    let finding =
+        workshop.only_finding(workshop.search("no-fsync", records, options), "stale-read");
     assert_eq!(finding["validation"]["verdict"], "not-linearizable");
 }
 
@@ -161,12 +166,16 @@ fn a_history_can_have_transactions_or_a_model_of_its_own() {
         done > $QUORATE_HISTORY"#;
     let finding = workshop.only_finding(workshop.search("ok", skew, ""), "write-skew");
     assert_eq!(finding["needs"], json!([]));
-    assert_eq!(workshop.search("ok", skew, "--level snapshot-isolation --runs 1 --faults none").0, 0);
+    assert_eq!(
+        workshop.search("ok", skew, "--level snapshot-isolation --runs 1 --faults none").0,
+        0
+    );
 
     let lock = format!("'{ROOT}/examples/own_models/fenced_lock'");
     workshop.write_program("model", &format!("#!/bin/sh\nexec python3 {lock}.py\n"));
     let copies = format!("cat {lock}.jsonl > $QUORATE_HISTORY");
-    let finding = workshop.only_finding(workshop.search("ok", &copies, "--model ./model"), "not-linearizable");
+    let finding = workshop
+        .only_finding(workshop.search("ok", &copies, "--model ./model"), "not-linearizable");
     let directory = finding["directory"].as_str().unwrap();
     assert_ends(result(workshop.quorate(&format!("replay {directory}"))), 2, "--model ./model");
 }
@@ -213,7 +222,8 @@ fn no_process_can_erase_the_assertion_of_a_node() {
 #[ignore = "starts live servers"]
 fn the_commands_of_a_folder_run_as_their_prefixes_say() {
     let workshop = Workshop::new();
-    let alone = "mkdir running/$$; sleep 0.5; [ $(ls running | wc -l) = 1 ] || exit 9; rmdir running/$$";
+    let alone =
+        "mkdir running/$$; sleep 0.5; [ $(ls running | wc -l) = 1 ] || exit 9; rmdir running/$$";
     let beside = "mkdir running/$$; sleep 1; [ $(ls running | wc -l) = 1 ] || assert sometimes beside true; rmdir running/$$";
     for (name, body) in [
         ("first_prepare", "mkdir running && ask SET a 1".to_owned()),
@@ -259,15 +269,18 @@ fn the_nodes_of_a_procfile_have_their_own_names_and_can_share_a_port() {
     let test = "redis-cli -p 5200 ping | grep PONG && redis-cli -h main role | grep -x 127.0.1.2 || exit 1
         for n in {1..10}; do redis-cli -h main set x $n; sleep 0.5; [ $(redis-cli -h copy.1 get x) = $n ] || exit 2; done";
     workshop.script("test", test);
-    let options = "--procfile Procfile --spare monitor --test ./test --faults partition --target copy.1";
+    let options =
+        "--procfile Procfile --spare monitor --test ./test --faults partition --target copy.1";
     let finding = workshop.only_finding(result(workshop.searcher(options)), "test-failed");
     assert!(finding["summary"].to_string().contains("exit code 2"), "{finding}");
     assert_eq!(finding["hosts"], json!(["main", "copy.1", "monitor"]));
     assert_eq!(finding["faults"][0]["nodes"], "n2");
 
-    std::fs::write(workshop.path("Procfile"), "n1: ./kv ok\nsetup: true\nmonitor: sleep 4; exit 5").unwrap();
+    std::fs::write(workshop.path("Procfile"), "n1: ./kv ok\nsetup: true\nmonitor: sleep 4; exit 5")
+        .unwrap();
     let options = "--procfile Procfile --spare setup,monitor --test true";
-    let finding = workshop.only_finding(result(workshop.searcher(options)), "abort-it-logged-nothing");
+    let finding =
+        workshop.only_finding(result(workshop.searcher(options)), "abort-it-logged-nothing");
     assert!(finding["summary"].to_string().contains("n3 ended with exit code 5"), "{finding}");
 }
 
@@ -291,7 +304,10 @@ fn wrong_procfiles_and_folders_of_tests_are_refused_with_their_causes() {
     std::fs::write(workshop.path("Procfile"), "db: true").unwrap();
     refused("--procfile Procfile --test true --spare dv", "did you mean `db`?");
     refused("--procfile Procfile --test true --spare db", "leaves no node");
-    refused("--procfile Procfile --test true --faults kill-after-ack", "cannot be used with --test");
+    refused(
+        "--procfile Procfile --test true --faults kill-after-ack",
+        "cannot be used with --test",
+    );
     refused("--procfile Procfile --test API_TOKEN=abcdef", "seems to contain a secret");
     workshop.script("tests/first_only", "true");
     refused("--procfile Procfile --test tests", "has no command whose name begins with");

@@ -255,16 +255,21 @@ fn no_secret_reaches_a_file_that_others_can_read() {
 #[ignore = "starts live servers"]
 fn a_skipped_stale_read_or_duplicate_hides_no_loss() {
     let workshop = Workshop::new();
-    let (_, report) = workshop.record("--search --runs 1 --skip stale-read,lost-write", "./kv lease-wall,no-fsync");
+    let (_, report) = workshop
+        .record("--search --runs 1 --skip stale-read,lost-write", "./kv lease-wall,no-fsync");
     assert_eq!(report["skipped"], json!({"lost-write": 1, "stale-read": 1}));
-    let report = workshop.assert_passes("./kv lease-wall", "--runs 2 --faults clock --skip stale-read");
+    let report =
+        workshop.assert_passes("./kv lease-wall", "--runs 2 --faults clock --skip stale-read");
     assert!(report["skipped"]["stale-read"] == 2, "{report}");
     assert!(report["outcome"]["not_checked"].to_string().contains("looks like a stale read"));
 
     for (mode, lost) in [("redelivers", 0), ("redelivers-and-forgets", 1)] {
-        let options = "--nodes 1 --runs 1 --seconds 10 --rate 20 --clients 2 --object queue --faults kill";
-        let mut search = workshop.quorate(&format!("record command --search {options} --skip duplicate,lost-write"));
-        search.args(["--node-command", &format!("/usr/bin/python3 -S '{SERVERS}/queues.py' {mode}")]);
+        let options =
+            "--nodes 1 --runs 1 --seconds 10 --rate 20 --clients 2 --object queue --faults kill";
+        let mut search = workshop
+            .quorate(&format!("record command --search {options} --skip duplicate,lost-write"));
+        search
+            .args(["--node-command", &format!("/usr/bin/python3 -S '{SERVERS}/queues.py' {mode}")]);
         search.args(["--", "/usr/bin/python3", "-S", &format!("{SERVERS}/queue_client.py")]);
         assert_eq!(result(search).1["skipped"], json!({"duplicate": 1, "lost-write": lost}));
     }
@@ -274,9 +279,13 @@ fn a_skipped_stale_read_or_duplicate_hides_no_loss() {
 #[ignore = "starts live servers"]
 fn a_slow_start_is_shown_and_leads_to_fewer_and_longer_runs() {
     let workshop = Workshop::new();
-    let node = "sleep 1; echo busy; while :; do head -c 50000000 /dev/zero | cksum > /dev/null; done";
+    let node =
+        "sleep 1; echo busy; while :; do head -c 50000000 /dev/zero | cksum > /dev/null; done";
     let output = workshop.recorder("--search --nodes 1 --time-limit 3s", node).output().unwrap();
-    assert!(String::from_utf8_lossy(&output.stderr).contains("the first run; now starting"), "{output:?}");
+    assert!(
+        String::from_utf8_lossy(&output.stderr).contains("the first run; now starting"),
+        "{output:?}"
+    );
     let report: Value = serde_json::from_slice(&output.stdout).unwrap();
     assert!(report["stopped_while"].to_string().contains("starting"), "{report}");
 

@@ -9,7 +9,8 @@ use tempfile::TempDir;
 
 use crate::common::quorate;
 
-pub(super) const SERVERS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fault_injection/servers");
+pub(super) const SERVERS: &str =
+    concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fault_injection/servers");
 
 /// A working directory with the programs `kv`, `kv_client` and `store`.
 pub(super) struct Workshop(TempDir);

@@ -212,3 +212,17 @@ def test_the_json_has_the_values_of_the_user():
     text = report(quorate.Violation, history, Register, "--format=json", "--explain-time=1min")
     core = json.JSONDecoder().raw_decode(text)[0]["core"]["operations"]
     assert [(one["value"], one["result"]) for one in core][-2:] == [("{'put': b'pear'}", None), ({}, "apple")]
+
+
+def test_a_saved_history_grows_and_keeps_its_pending_operations(tmp_path):
+    path = tmp_path / "history.jsonl"
+    first, second = quorate.History(), quorate.History()
+    with pytest.raises(TimeoutError), first.call(5, "a"):
+        raise TimeoutError
+    with second.call(1, "b") as call:
+        call.output = 5
+    first.save(path)
+    second.save(path)
+    assert "linearizable" in quorate.validate(path, Counter)
+    second.save(tmp_path / "second.jsonl")
+    assert "not linearizable" in report(quorate.Violation, tmp_path / "second.jsonl", Counter)

@@ -80,7 +80,8 @@ impl<'a> Shrinker<'a> {
         // A test can fail by chance, and then any fault seems to be needed, because it changes what follows.
         self.try_seeds(SEEDS_OF_SHORT_RUNS, |recipe, attempt| {
             let faults = recipe.fault_count();
-            (recipe.test.is_some() && faults > 0).then(|| recipe.without_faults(0..faults, 0).with_other_seed(attempt))
+            (recipe.test.is_some() && faults > 0)
+                .then(|| recipe.without_faults(0..faults, 0).with_other_seed(attempt))
         })?;
         if self.has_hit_limit {
             for kind in self.best.recipe.fault_kinds() {
