@@ -81,7 +81,7 @@ fn a_patient_test_passes_a_correct_server_and_a_final_test_finds_a_loss() {
     let options = "--final-test ./final --runs 5";
     let (code, report) = workshop.search("ok", WRITE_ALL, options);
     assert!(code == 0 && report["test"]["passed"] == 10, "{report}");
-    let found = workshop.search("no-fsync", WRITE_ALL, options);
+    let found = workshop.search("no-fsync", WRITE_ALL, "--final-test ./final --faults power-loss");
     let finding = workshop.only_finding(found, "final-test-failed");
     assert!(finding["output"].to_string().contains("is gone"), "{finding}");
 }
@@ -262,8 +262,8 @@ fn the_nodes_of_a_procfile_have_their_own_names_and_can_share_a_port() {
     let workshop = Workshop::new();
     let redis = "redis-server --dir $QUORATE_DATA --protected-mode no";
     let procfile = format!(
-        "\u{feff}# Both use Redis's usual port.\r\n\r\nmonitor: {redis} --port $PORT --bind 127.0.0.1\r\nmain: {redis}\r\n\
-         copy.1 : [ $(uname -n) = 'copy.1' ] && {redis} --replicaof main 6379 --repl-diskless-sync-delay 0\r\n"
+        "\u{feff}# Both use Redis's usual port.\r\n\r\nmonitor: {redis} --port $PORT --bind 127.0.0.1\r\nmain: {redis} --repl-diskless-sync-delay 0\r\n\
+         copy.1 : [ $(uname -n) = 'copy.1' ] && {redis} --replicaof main 6379\r\n"
     );
     std::fs::write(workshop.path("Procfile"), procfile).unwrap();
     let test = "redis-cli -p 5200 ping | grep PONG && redis-cli -h main role | grep -x 127.0.1.2 || exit 1

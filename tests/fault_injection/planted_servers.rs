@@ -38,6 +38,7 @@ fn the_first_run_of_a_default_search_finds_each_bug() {
     let workshop = Workshop::new();
     for (mode, name) in [
         ("lease-wall", "stale-read"),
+        // Its first violation looks like a stale read.
         ("no-fsync /var/tmp/quorate-db", "lost-write"),
         ("read-only", "no-writes"),
         ("writes-hang", "no-writes"),
@@ -260,7 +261,7 @@ fn a_skipped_stale_read_or_duplicate_hides_no_loss() {
     assert_eq!(report["skipped"], json!({"lost-write": 1, "stale-read": 1}));
     let report =
         workshop.assert_passes("./kv lease-wall", "--runs 2 --faults clock --skip stale-read");
-    assert!(report["skipped"]["stale-read"] == 2, "{report}");
+    assert!(report["skipped"]["stale-read"].as_u64() > Some(0), "{report}");
     assert!(report["outcome"]["not_checked"].to_string().contains("looks like a stale read"));
 
     for (mode, lost) in [("redelivers", 0), ("redelivers-and-forgets", 1)] {

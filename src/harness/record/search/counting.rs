@@ -41,7 +41,8 @@ pub(super) fn count(report: &mut SearchReport, run: &Examined) {
     let test = run.diagnosis.test.as_ref().filter(|test| !test.has_passed_finally);
     let end = test.and_then(|test| test.single_end_ns).unwrap_or(u64::MAX);
     let has_final_failure = test.is_some_and(|test| test.failures.iter().any(|one| one.is_final));
-    for fault in run.diagnosis.injected().filter(|fault| fault.from_ns <= end || has_final_failure) {
+    for fault in run.diagnosis.injected().filter(|fault| fault.from_ns <= end || has_final_failure)
+    {
         *report.faults.entry(fault.fault.clone()).or_default() += 1;
         report.has_effect |= run.seeded.has_hit_a_call
             || Fault::parse(&fault.fault).is_some_and(|kind| !kind.can_miss());

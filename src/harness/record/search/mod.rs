@@ -1,6 +1,7 @@
 //! `record --search`: makes many deterministic runs, checks each, and shrinks those that fail.
 
 mod counting;
+mod hidden_loss;
 mod keeping;
 mod needs;
 mod shrinking;
@@ -15,7 +16,7 @@ use serde::Serialize;
 
 use self::keeping::{FindingStore, STOPPED, UNDECIDED, WITHOUT_FAULTS};
 use self::shrinking::Shrinker;
-use super::examiner::{Examined, Examiner};
+use super::examiner::{Diagnosis, Examined, Examiner};
 use super::runner::{Run, Runner};
 use super::symptoms::Symptom;
 use super::{own_commands, plan, test_symptoms, validation_plan};
@@ -177,7 +178,12 @@ impl Search<'_> {
             self.report.remarks.insert(remark);
             self.report.needed_runs = runs;
         }
-        found.map_or(Ok(()), |(run, symptom)| self.add_finding(run, symptom))
+        let Some((run, symptom)) = found else { return Ok(()) };
+        let Some(shorter) = hidden_loss::behind(self.examiner, &run, &symptom)? else {
+            return self.add_finding(run, symptom);
+        };
+        let mut new = self.new_symptoms(&shorter.diagnosis).into_iter();
+        new.next().map_or(Ok(()), |symptom| self.add_finding(shorter, symptom))
     }
 
     /// Counts a run, and returns it if it has a new symptom or changes the further runs.
@@ -205,7 +211,8 @@ impl Search<'_> {
         self.examiner.runner.show(self.report.progress());
         let is_first = self.report.runs == 1;
         let lesson = is_first.then(|| self.space.lesson_of(&run.seeded)).flatten();
-        let symptom = self.new_symptom(&run);
+        self.count_known(&run.diagnosis);
+        let symptom = self.new_symptoms(&run.diagnosis).into_iter().next();
         if is_first && run.recipe.test.is_some() {
             self.check_without_faults(&run, symptom.as_ref())?;
         }
@@ -258,20 +265,26 @@ impl Search<'_> {
         Ok(reason)
     }
 
-    /// A symptom is not new if it is skipped, or if it has come with a finding that this run has, too.
-    fn new_symptom(&mut self, run: &Examined) -> Option<Symptom> {
-        let mut new = run.diagnosis.symptoms.clone();
+    /// Counts a run for each skipped name and each finding that it has.
+    fn count_known(&mut self, run: &Diagnosis) {
         for (name, runs) in &mut self.report.skipped {
-            *runs += u64::from(run.diagnosis.symptoms.iter().any(|symptom| symptom.is_named(name)));
-            new.retain(|symptom| !symptom.is_named(name));
+            *runs += u64::from(run.symptoms.iter().any(|symptom| symptom.is_named(name)));
         }
-        for (finding, names) in self.report.findings.iter_mut().zip(&self.known) {
-            if run.diagnosis.symptom(&finding.name).is_some() {
-                finding.origin.runs_with_it += 1;
+        for finding in &mut self.report.findings {
+            finding.origin.runs_with_it += u64::from(run.symptom(&finding.name).is_some());
+        }
+    }
+
+    /// A symptom is not new if it is skipped, or if it has come with a finding that this run has, too.
+    fn new_symptoms(&self, run: &Diagnosis) -> Vec<Symptom> {
+        let mut new = run.symptoms.clone();
+        new.retain(|symptom| !self.report.skipped.keys().any(|name| symptom.is_named(name)));
+        for (finding, names) in self.report.findings.iter().zip(&self.known) {
+            if run.symptom(&finding.name).is_some() {
                 new.retain(|symptom| !names.contains(&symptom.name));
             }
         }
-        new.into_iter().next()
+        new
     }
 
     /// Saves a finding at once, and then replaces it by a shrunk one.
