@@ -290,7 +290,7 @@ fn a_slow_start_is_shown_and_leads_to_fewer_and_longer_runs() {
     let report: Value = serde_json::from_slice(&output.stdout).unwrap();
     assert!(report["stopped_while"].to_string().contains("starting"), "{report}");
 
-    let node = "bash -c 'for n in {1..45000}; do [ -e / ]; [ -e / ]; done'; exec ./kv ok";
+    let node = "bash -c 'for n in {1..9000}; do [ -e / ]; [ -e / ]; done'; exec ./kv ok";
     let report = workshop.assert_passes(node, "--nodes 1 --runs 2 --rate 5 --faults pause");
     assert!(report["remarks"].to_string().contains("2 times as long"), "{report}");
 }

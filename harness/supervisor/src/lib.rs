@@ -27,7 +27,7 @@
 //! | `lifecycle`, `tracee`, `descriptors`, `procfs` | Processes under ptrace. |
 //! | `aiming` | Stops a node amid its work, so that a fault can fall there. |
 //! | `shortcuts` | Saves the stops of reads and writes that cannot block. |
-//! | `x86_64`, `traps` | Registers, the vDSO, and instructions such as `rdtsc`. |
+//! | `x86_64`, `traps`, `random_device` | Registers, the vDSO, and instructions such as `rdtsc` and `rdrand`. |
 //! | `raw` | All `unsafe` code. |
 //! | `process_handle` | Serves recordings in real time. It is here because it needs `raw`. |
 //!

@@ -104,6 +104,19 @@ fn the_seed_alone_decides_what_a_program_sees() {
 }
 
 #[test]
+#[ignore = "needs a C++ compiler"]
+fn the_seed_decides_the_random_device_of_cpp() {
+    let folder = tempfile::tempdir().unwrap();
+    let program = folder.path().join("program").display().to_string();
+    let mut compiler = Command::new("g++");
+    compiler.args([&format!("{PROGRAMS}/random_device.cpp"), "-o", &program]);
+    assert!(compiler.status().unwrap().success());
+    let [first, again, other] =
+        [1, 1, 2].map(|seed| supervised(&[&program], |job| job.seed = seed).unwrap().output);
+    assert!(first == again && first != other, "{first}{again}{other}");
+}
+
+#[test]
 fn most_reads_and_writes_that_cannot_block_need_no_stop() {
     let Some(program) = Program::compile("seeds") else { return };
     for case in ["polls", "logs"] {

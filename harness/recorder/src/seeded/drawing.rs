@@ -29,9 +29,9 @@ const FIRST_KINDS: [Fault; 2] = [Fault::PowerLoss, Fault::Clock];
 /// So many faults of any length fit into a run of 20 seconds.
 const KINDS_OF_A_FIRST_RUN: usize = 4;
 
-/// Runs get longer by a usual length for so many system calls that their cluster makes to start. A usual run of a quick
-/// server has about this many in all.
-const CALLS_OF_A_RUN: u64 = 40_000;
+/// Runs get a usual length for so many system calls that their cluster makes to start. That is about a second of work:
+/// three servers in Python make 4,000, one MongoDB 12,000, and three of ZooKeeper 17,000.
+const CALLS_OF_A_RUN: u64 = 8_000;
 
 /// Runs get at most so many times as long, because few runs would try few kinds of faults and liberties.
 const MOST_STRETCH: u64 = 4;

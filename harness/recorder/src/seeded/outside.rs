@@ -60,7 +60,7 @@ pub struct SeededRun {
     #[serde(skip)]
     pub(super) setup_ns: Option<i64>,
     /// Number of system calls until the cluster was ready.
-    #[serde(skip)]
+    #[serde(default)]
     pub(super) calls_of_start: u64,
 }
 

@@ -19,6 +19,7 @@ mod network;
 mod outside;
 mod places;
 mod procfs;
+mod random_device;
 pub(crate) mod raw;
 mod scheduler;
 mod shortcuts;

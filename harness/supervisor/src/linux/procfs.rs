@@ -113,6 +113,12 @@ pub(super) fn vdso(tid: Pid) -> Option<Range<u64>> {
     mappings(tid, "[vdso]").pop().map(|mapping| mapping.addresses)
 }
 
+/// Returns the address of a file that is mapped as code.
+pub(super) fn start_of_library(tid: Pid, path: &str) -> Option<u64> {
+    mappings(tid, "r-xp").iter().find(|code| code.path.as_os_str() == path)?;
+    mappings(tid, path).iter().find(|one| one.offset == 0).map(|first| first.addresses.start)
+}
+
 pub(super) fn descriptors(pid: Pid) -> Vec<i32> {
     let entries = std::fs::read_dir(format!("/proc/{pid}/fd")).into_iter().flatten().flatten();
     entries.filter_map(|entry| entry.file_name().to_str()?.parse().ok()).collect()

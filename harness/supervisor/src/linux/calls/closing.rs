@@ -5,8 +5,8 @@ use syscalls::Sysno;
 
 use super::action::{Action, Answer};
 use crate::linux::machine::Machine;
-use crate::linux::procfs;
 use crate::linux::threads::Thread;
+use crate::linux::{procfs, random_device};
 
 impl Machine {
     pub(super) fn close(&mut self, thread: &mut Thread, number: u64) -> Answer {
@@ -19,6 +19,7 @@ impl Machine {
         let Some(descriptor) = process.descriptors.remove(&(number as i32)) else {
             return Ok(Action::Quiet(None));
         };
+        random_device::replace_if_loaded(&thread.tracee, &descriptor);
         self.release(&descriptor, thread.node);
         let closing = Some((thread.pid, number as i32));
         if self.timer_of(&descriptor).is_some()

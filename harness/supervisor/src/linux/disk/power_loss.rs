@@ -1,5 +1,6 @@
 //! Chooses what a loss of power leaves of the changes that are not durable, and undoes the others.
 
+use std::os::unix::fs::MetadataExt;
 use std::{fs, io};
 
 use fastrand::Rng;
@@ -44,7 +45,10 @@ impl Disk {
                 _ if loses_all || self.journal.has_resized(id) => Fault::Lost,
                 _ => self.allowed(drawn),
             };
-            if let bytes @ 1.. = data.inject(fault, &mut random.fork())? {
+            // Nobody can miss the data of a file that has no name any more.
+            if let bytes @ 1.. = data.inject(fault, &mut random.fork())?
+                && data.file.metadata()?.nlink() > 0
+            {
                 let how =
                     if matches!(fault, Fault::Zeroed { .. }) { " but not its size" } else { "" };
                 let name = self.name(&path_of(&data.file)?);
