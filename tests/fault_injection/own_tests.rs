@@ -96,6 +96,7 @@ fn a_test_that_fails_or_never_ends_without_faults_is_an_error() {
             "",
             "fails even without faults: `./test` ended with exit code 7; its last output:\\n  no table",
         ),
+        ("./absent", "", "the test cannot be started"),
         ("exit 7", "--skip test-failed", "fails even without faults"),
         ("ask GET a", "--final-test false", "the final test fails even without faults"),
         ("ask GET a; sleep 1000", "--timeout 20s", "the test never ends"),
@@ -155,6 +156,8 @@ fn the_history_of_a_test_decides_although_the_test_gives_up() {
     let finding =
         workshop.only_finding(workshop.search("no-fsync", records, options), "stale-read");
     assert_eq!(finding["validation"]["verdict"], "not-linearizable");
+    let directory = finding["directory"].as_str().unwrap();
+    assert_ends(result(workshop.quorate(&format!("validate {directory}"))), 1, "not linearizable");
 }
 
 #[test]

@@ -284,11 +284,11 @@ fn a_slow_start_is_shown_and_leads_to_fewer_and_longer_runs() {
         "sleep 1; echo busy; while :; do head -c 50000000 /dev/zero | cksum > /dev/null; done";
     let output = workshop.recorder("--search --nodes 1 --time-limit 3s", node).output().unwrap();
     assert!(
-        String::from_utf8_lossy(&output.stderr).contains("the first run; now starting"),
+        String::from_utf8_lossy(&output.stderr).contains("the first run; now starting n1"),
         "{output:?}"
     );
     let report: Value = serde_json::from_slice(&output.stdout).unwrap();
-    assert!(report["stopped_while"].to_string().contains("starting"), "{report}");
+    assert!(report["stopped_while"].to_string().contains("starting n1"), "{report}");
 
     let node = "bash -c 'for n in {1..9000}; do [ -e / ]; [ -e / ]; done'; exec ./kv ok";
     let report = workshop.assert_passes(node, "--nodes 1 --runs 2 --rate 5 --faults pause");

@@ -44,6 +44,10 @@ pub(super) fn error_without_faults(failure: &TestFailure, directory: &Path) -> F
         true => {
             ("never ends", "let it end, as `timeout 30 COMMAND || true` does, or raise --timeout")
         }
+        // The shell ends like this if it cannot start the program.
+        false if how.ends_with(" 126") || how.ends_with(" 127") => {
+            ("cannot be started", "check its path, and that it is executable")
+        }
         false => (
             "fails even without faults",
             "if the nodes need more time, wait for them in --join-command",

@@ -18,7 +18,7 @@ use super::recipe::Recipe;
 use super::sdk_output;
 use crate::run_json::RunDescription;
 use crate::run_recording::make_directory;
-use crate::{Error, Fault, Progress, Recorded, System, TestResult};
+use crate::{Error, Fault, Plan, Progress, Recorded, System, TestResult};
 
 /// Name of the file from which a deterministic recording is replayed.
 pub const REPLAY: &str = "replay.json";
@@ -124,6 +124,8 @@ impl Recipe {
     ) -> Result<(Recorded, SeededRun), Error> {
         let (began, mut last, mut log_sizes) = (Instant::now(), None, Vec::new());
         let job = self.job(directory).map_err(|error| Error::file(directory, error))?;
+        // The first report of the run can take minutes of real time.
+        progress.set_status(format!("starting {}", Plan::node_name(0)));
         let report = job.run(&mut |text| {
             match serde_json::from_str(text) {
                 Ok(Message::Progress(snapshot)) => progress.follow(snapshot),

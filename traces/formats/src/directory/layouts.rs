@@ -21,6 +21,10 @@ pub(super) const CALLS: &str = "calls.jsonl";
 /// Name of the file with the options of `quorate record`.
 pub(super) const RUN: &str = "run.json";
 
+/// The files of a run with the user's own test. The history has the test's clock, and so is read without the faults.
+const LOG_OF_TEST: &str = "test/log";
+const HISTORY_OF_TEST: &str = "test/history.jsonl";
+
 /// The file in which `quorate record` keeps what the servers did, and which has no operations.
 pub(super) const SERVERS: &str = "servers.jsonl";
 
@@ -81,6 +85,10 @@ pub(super) fn run(directory: &Path, entries: &[PathBuf]) -> Option<Run> {
             files,
             is_whole: there(directory, RUN).is_some(),
         });
+    }
+    if there(directory, RUN).is_some() && there(directory, LOG_OF_TEST).is_some() {
+        let files = Vec::from_iter(there(directory, HISTORY_OF_TEST));
+        return Some(Run { tool: Tool::Recorder, files, is_whole: true });
     }
     if let Some(files) = reported(entries) {
         return Some(Run { tool: Tool::Etcd, files, is_whole: true });

@@ -145,7 +145,11 @@ impl Walk {
 
     fn run(&mut self, directory: &Path, run: Run) {
         let Some(history) = run.files.first() else {
-            return self.skip(directory, "a run of Jepsen without history.edn or history.txt");
+            let what = match run.tool {
+                Tool::Recorder => "a run whose test has left no history",
+                Tool::Etcd | Tool::Jepsen => "a run of Jepsen without history.edn or history.txt",
+            };
+            return self.skip(directory, what);
         };
         // Tools that copy a directory often replace a link by a copy of its target.
         let earlier = self.found.recordings.iter().filter_map(|other| other.files.first());
