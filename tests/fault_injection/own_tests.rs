@@ -127,7 +127,12 @@ fn a_search_that_has_checked_nothing_is_inconclusive() {
     let unreached =
         format!("{WRITE_ALL}; assert sometimes never false; assert sometimes unseen true false");
     for (body, options, words) in [
-        ("sleep 3", "", "the test has sent nothing"),
+        (
+            "assert sometimes begun true; assert always alive true; sleep 3",
+            "",
+            "the test has sent nothing",
+        ),
+        (&format!("assert always alive true; {gives_up}"), "--skip test-failed", "in most runs"),
         (gives_up, "--skip test-failed", "in most runs, the test has not passed"),
         (WRITE_ALL, "--level linearizable", "the test has left no history"),
         (&unreached, "", "no run has reached any `sometimes`"),
@@ -162,9 +167,23 @@ fn the_history_of_a_test_decides_although_the_test_gives_up() {
 
 #[test]
 #[ignore = "starts live servers"]
+fn each_command_may_overwrite_its_history_and_no_secret_stays_there() {
+    let workshop = Workshop::new();
+    let line =
+        |fields: &str| format!("ask GET a; echo '{{\"process\":1,{fields}}}' > $QUORATE_HISTORY");
+    let write = line(r#""f":"write","value":1,"type":"info","error":"'$TOKEN'","invoke":1"#);
+    workshop.script("final", &line(r#""f":"read","result":2,"type":"ok","invoke":2,"return":3"#));
+    let found = workshop.search("ok", &write, "--final-test ./final --env TOKEN");
+    let finding = workshop.only_finding(found, "not-linearizable");
+    assert_eq!(finding["operations"], 2);
+    assert_nowhere("made-up", &workshop.path("out"));
+}
+
+#[test]
+#[ignore = "starts live servers"]
 fn a_history_can_have_transactions_or_a_model_of_its_own() {
     let workshop = Workshop::new();
-    let skew = r#"for keys in '"x","y"' '"y","x"'; do
+    let skew = r#"ask GET a; for keys in '"x","y"' '"y","x"'; do
         echo "{\"process\":$((++n)),\"f\":\"txn\",\"value\":[[\"r\",${keys%,*},null],[\"w\",${keys#*,},1]],\"type\":\"ok\",\"invoke\":1,\"return\":2}"
         done > $QUORATE_HISTORY"#;
     let finding = workshop.only_finding(workshop.search("ok", skew, ""), "write-skew");
@@ -243,8 +262,17 @@ fn the_commands_of_a_folder_run_as_their_prefixes_say() {
     let mut search = workshop.searcher("--nodes 1 --test v1 --runs 8 --seconds 6 --clients 3");
     search.args(["--node-command", "./kv ok"]);
     let (code, report) = result(search);
-    assert!(code == 0 && report["test"]["never_ended"] == json!([]), "{report}");
+    assert!(code == 0 && report["test"]["never_passed"] == json!([]), "{report}");
     assert!(report["assertions"]["beside"]["runs"].as_u64() > Some(0), "{report}");
+
+    workshop.script("v1/main/serial_driver_check", "absent");
+    workshop.script("v1/main/finally-misspelt", "true");
+    let mut search =
+        workshop.searcher("--nodes 1 --test v1 --runs 6 --seconds 6 --skip test-failed");
+    search.args(["--node-command", "./kv ok"]);
+    let (code, report) = result(search);
+    assert_eq!(report["test"]["ignored"], json!(["v1/main/finally-misspelt"]));
+    assert_ends((code, report), 3, "serial_driver_check` has failed each time");
 }
 
 #[test]
@@ -269,7 +297,8 @@ fn the_nodes_of_a_procfile_have_their_own_names_and_can_share_a_port() {
          copy.1 : [ $(uname -n) = 'copy.1' ] && {redis} --replicaof main 6379\r\n"
     );
     std::fs::write(workshop.path("Procfile"), procfile).unwrap();
-    let test = "redis-cli -p 5200 ping | grep PONG && redis-cli -h main role | grep -x 127.0.1.2 || exit 1
+    let test = "redis-cli -p 5200 ping | grep PONG && redis-cli -h ::1 ping | grep PONG &&
+        redis-cli -h main role | grep -x 127.0.1.2 || exit 1
         for n in {1..10}; do redis-cli -h main set x $n; sleep 0.5; [ $(redis-cli -h copy.1 get x) = $n ] || exit 2; done";
     workshop.script("test", test);
     let options =
@@ -282,9 +311,7 @@ fn the_nodes_of_a_procfile_have_their_own_names_and_can_share_a_port() {
     std::fs::write(workshop.path("Procfile"), "n1: ./kv ok\nsetup: true\nmonitor: sleep 4; exit 5")
         .unwrap();
     let options = "--procfile Procfile --spare setup,monitor --test true";
-    let finding =
-        workshop.only_finding(result(workshop.searcher(options)), "abort-it-logged-nothing");
-    assert!(finding["summary"].to_string().contains("n3 ended with exit code 5"), "{finding}");
+    assert_ends(result(workshop.searcher(options)), 2, "n3 ended with exit code 5");
 }
 
 #[test]

@@ -370,9 +370,8 @@ impl SearchReport {
         let has_few_successes = self.ok * LEAST_SUCCESSES < self.operations
             || self.acknowledged_writes * LEAST_WRITES < self.ok
             || self.ok < self.runs * SUCCESSES_OF_A_RUN;
-        let of_test = self.test.as_ref();
-        let of_test = of_test
-            .and_then(|test| test.why_inconclusive(self.runs, self.operations, &self.assertions));
+        let of_test =
+            self.test.as_ref().and_then(|test| test.why_inconclusive(self.runs, self.operations));
         if let Some(why) = self.stopped.filter(|_| self.runs < self.needed_runs) {
             Some(format!("{why} before run {} of {}", self.runs + 1, thousands(self.needed_runs)))
         } else if let Some(why) = of_test.or(self.assertions.why_inconclusive()) {
@@ -411,9 +410,9 @@ impl SearchReport {
         let hidden = is_skipped(Anomaly::StaleRead.name()).then(|| {
             "a lost write that looks like a stale read, because a later write has replaced it; a set shows every loss".to_owned()
         });
-        let tests = self.test.as_ref().and_then(TestCoverage::not_checked);
-        let gaps = [faults, reads, unread, hidden, tests, self.assertions.not_checked()];
-        gaps.into_iter().flatten().chain(always).collect()
+        let tests = self.test.iter().flat_map(TestCoverage::not_checked);
+        let gaps = [faults, reads, unread, hidden, self.assertions.not_checked()];
+        gaps.into_iter().flatten().chain(tests).chain(always).collect()
     }
 
     fn facts(&self) -> String {

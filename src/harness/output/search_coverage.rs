@@ -56,10 +56,6 @@ impl AssertionCoverage {
         }
     }
 
-    pub(super) fn is_any_reached(&self) -> bool {
-        self.0.values().any(|tally| tally.runs > 0)
-    }
-
     fn goals(&self) -> impl Iterator<Item = (&String, u64)> {
         self.0
             .iter()
@@ -119,8 +115,15 @@ pub(crate) struct TestCoverage {
     pub(crate) requests: u64,
     /// Number of runs in which a test has passed, or an assertion or a history was checked.
     pub(crate) judged_runs: u64,
-    /// The commands that have never come to their end.
-    pub(crate) never_ended: BTreeSet<String>,
+    /// The commands that no run has drawn, or that have always failed or been killed.
+    pub(crate) never_passed: BTreeSet<String>,
+    /// The programs in a folder of tests that are never run, and are not named as helpers.
+    pub(crate) ignored: Vec<String>,
+    #[serde(skip)]
+    pub(crate) ever_failed: BTreeSet<String>,
+    /// Whether a node has evaluated an assertion, as one with a workload of its own does.
+    #[serde(skip)]
+    pub(crate) has_checked_a_node: bool,
     /// Whether an option says how a history is to be checked.
     #[serde(skip)]
     pub(crate) needs_history: bool,
@@ -128,27 +131,25 @@ pub(crate) struct TestCoverage {
 
 impl TestCoverage {
     /// `operations` counts those of all histories.
-    pub(super) fn why_inconclusive(
-        &self,
-        runs: u64,
-        operations: u64,
-        assertions: &AssertionCoverage,
-    ) -> Option<String> {
-        let why = if self.requests == 0 && operations == 0 && !assertions.is_any_reached() {
-            "the test has sent nothing to any node through the network"
+    pub(super) fn why_inconclusive(&self, runs: u64, operations: u64) -> Option<String> {
+        if self.requests == 0 && !self.has_checked_a_node {
+            Some("the test has sent nothing to any node".to_owned())
         } else if self.needs_history && operations == 0 {
-            "the test has left no history in QUORATE_HISTORY"
+            Some("the test has left no history in QUORATE_HISTORY".to_owned())
         } else if 2 * self.judged_runs <= runs {
-            "in most runs, the test has not passed, and nothing else was checked"
+            Some("in most runs, the test has not passed, and nothing else was checked".to_owned())
         } else {
-            return None;
-        };
-        Some(why.to_owned())
+            let always_failing = self.never_passed.intersection(&self.ever_failed);
+            named(always_failing).map(|names| format!("{names} has failed each time"))
+        }
     }
 
-    pub(super) fn not_checked(&self) -> Option<String> {
-        named(self.never_ended.iter())
-            .map(|names| format!("commands that no run has finished: {names}"))
+    pub(super) fn not_checked(&self) -> impl Iterator<Item = String> {
+        let lists = [
+            ("commands that have never passed", named(self.never_passed.iter())),
+            ("programs whose names have no known prefix", named(self.ignored.iter())),
+        ];
+        lists.into_iter().filter_map(|(what, names)| Some(format!("{what}: {}", names?)))
     }
 
     /// `operations` counts those of all histories.

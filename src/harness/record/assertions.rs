@@ -48,8 +48,10 @@ pub(super) struct Assertions {
     pub(super) broken: Vec<Symptom>,
     /// Those that have to be reached, by their messages.
     pub(super) observed: BTreeMap<String, Observed>,
-    /// Whether any has held that could have been broken.
-    pub(super) has_checked: bool,
+    /// Whether a node has evaluated any that can be broken.
+    pub(super) has_checked_a_node: bool,
+    /// The last time at which the test has done so.
+    pub(super) last_check_of_test: Option<u64>,
     /// Why the first message that cannot be read cannot. It may have been a failure.
     pub(super) unreadable: Option<String>,
 }
@@ -84,7 +86,11 @@ impl Assertions {
             AssertionKind::Sometimes => (false, *hit && *condition),
             AssertionKind::Reachable => (false, *hit),
         };
-        self.has_checked |= is_reached && !kind.is_goal();
+        match line.node {
+            _ if !is_reached || kind.is_goal() => {}
+            Some(_) => self.has_checked_a_node = true,
+            None => self.last_check_of_test = Some(line.at_ns.max(0).cast_unsigned()),
+        }
         if is_broken && self.broken.iter().all(|known| known.name != name) {
             self.broken.push(assertion.symptom(kind, &line));
         }

@@ -77,7 +77,17 @@ impl Examined {
         let Diagnosis { test, assertions, operations, .. } = &self.diagnosis;
         let Some(test) = test else { return self.progress.acknowledged_writes() > 0 };
         let has_passed = test.failures.is_empty() && !test.passed.is_empty();
-        has_passed || test.has_passed_finally || assertions.has_checked || *operations > 0
+        // A test that has given up within its first fault has only checked a healthy system.
+        let first = self.diagnosis.injected().next();
+        let end = test.failures.iter().map(|one| one.at_ns).max().unwrap_or(u64::MAX);
+        let has_gone_on =
+            test.single_end_ns.is_none() || first.is_none_or(|fault| fault.to_ns < end);
+        let has_asserted =
+            assertions.last_check_of_test >= Some(first.map_or(0, |one| one.from_ns));
+        has_passed
+            || test.has_passed_finally
+            || assertions.has_checked_a_node
+            || has_gone_on && (has_asserted || *operations > 0)
     }
 
     /// Returns the number of operations of its clients, or of the history of its test.
@@ -133,10 +143,12 @@ impl Examiner<'_> {
     }
 
     fn files_of_test(&self, directory: &Path, nodes: usize) -> Vec<PathBuf> {
-        let history = Some(directory.join(recorder::TEST_HISTORY))
-            .filter(|path| path.metadata().is_ok_and(|about| about.len() > 0));
+        let parts = recorder::histories_of_test(directory).into_iter();
         let logs = (0..nodes).map(|node| directory.join(recorder::Plan::node_name(node)));
-        history.into_iter().chain(logs.filter(|_| self.args.judging.protocol.is_some())).collect()
+        parts
+            .map(|name| directory.join(name))
+            .chain(logs.filter(|_| self.args.judging.protocol.is_some()))
+            .collect()
     }
 
     /// Returns the error and the files of a run that has not reached its end.

@@ -153,7 +153,8 @@ impl<'a> Nodes<'a> {
         Symptom {
             at: Some(fault.from_ns),
             line: last.map(|ExitMessage { line, .. }| (node, line)),
-            is_certain: is_crash || self.mode != RunMode::RealTime,
+            // A helper is no part of the system, but may have checked it.
+            is_certain: is_crash || self.mode != RunMode::RealTime && node < self.description.nodes,
             ..Symptom::new(&name, summary)
         }
     }

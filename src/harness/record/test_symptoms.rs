@@ -50,7 +50,7 @@ pub(super) fn error_without_faults(failure: &TestFailure, directory: &Path) -> F
         }
         false => (
             "fails even without faults",
-            "if the nodes need more time, wait for them in --join-command",
+            "repair the test or its setup, or wait for slow nodes in --join-command",
         ),
     };
     let mut message = format!("{test} {what}: `{command}` {how}");

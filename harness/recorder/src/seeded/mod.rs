@@ -5,6 +5,7 @@ mod drawing_faults;
 mod drawing_tests;
 mod inside;
 mod liberties;
+mod masking;
 mod outside;
 mod recipe;
 mod replay;

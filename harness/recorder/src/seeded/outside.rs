@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize};
 use supervisor::{DIRECTORY, Job, Report};
 
 use super::inside::{ARGUMENT, LogSizes, Message};
+use super::masking::mask_histories;
 use super::recipe::Recipe;
 use super::sdk_output;
 use crate::run_json::RunDescription;
@@ -138,6 +139,7 @@ impl Recipe {
                 false => ControlFlow::Continue(()),
             }
         });
+        mask_histories(directory, &self.secrets())?;
         let report = self
             .cut_full_logs(directory)
             .and(report.map_err(|error| Error::Plan(error.to_string())));

@@ -1,5 +1,6 @@
 //! Reads what a deterministic recording has saved for its replay, and compares two runs.
 
+use std::collections::BTreeSet;
 use std::fs::File;
 use std::io::{BufRead, BufReader};
 use std::path::Path;
@@ -10,7 +11,7 @@ use super::outside::{REPLAY, SCHEMA, SeededRun, checksum};
 use super::recipe::Recipe;
 use super::sdk_output::SDK_OUTPUT;
 use crate::journal::WATCHES;
-use crate::{Error, FAULTS, HISTORY, System, TEST_HISTORY};
+use crate::{Error, FAULTS, HISTORY, System, histories_of_test};
 
 /// The comparison of a recording with its replay.
 #[derive(Debug, Default, Serialize)]
@@ -117,8 +118,9 @@ impl SeededRun {
     /// Compares this run with another `run` of its recipe. `directories` has the files of both.
     #[must_use]
     pub fn compared(&self, run: &SeededRun, directories: [&Path; 2]) -> Replayed {
-        let files = [HISTORY, TEST_HISTORY, SDK_OUTPUT, FAULTS, WATCHES].map(str::to_owned);
-        let files = files.into_iter().chain(run.recipe.logs());
+        let of_test = BTreeSet::from_iter(directories.into_iter().flat_map(histories_of_test));
+        let files = [HISTORY, SDK_OUTPUT, FAULTS, WATCHES].map(str::to_owned);
+        let files = files.into_iter().chain(of_test).chain(run.recipe.logs());
         let seconds = self.digests.keys().chain(run.digests.keys());
         let inputs = self.inputs.iter().filter(|(path, old)| match run.inputs.get(*path) {
             Some(new) => new != *old,

@@ -8,6 +8,7 @@ use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 use supervisor::Letter;
 
+use super::masking::masked;
 use crate::Error;
 use crate::own_test::SETUP_COMPLETE;
 
@@ -42,7 +43,7 @@ pub(super) fn write(
     let lines = Vec::from_iter(letters.iter().map(|Letter { node, unix_ns, text }| SdkLine {
         node: *node,
         at_ns: unix_ns - zero_unix_ns,
-        text: passwords.masked(text),
+        text: masked(text, passwords),
     }));
     if !lines.is_empty() {
         let path = directory.join(SDK_OUTPUT);

@@ -1,7 +1,7 @@
 //! The tests of a search: a command, or a folder of commands whose prefixes say when they run. Each run draws its own.
 
 use std::collections::BTreeMap;
-use std::os::unix::fs::PermissionsExt;
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -17,6 +17,7 @@ const SERIAL: &str = "serial_driver_";
 const ANYTIME: &str = "anytime_";
 const EVENTUALLY: &str = "eventually_";
 const FINALLY: &str = "finally_";
+const HELPER: &str = "helper_";
 
 /// The prefixes of the commands that run under faults. A folder needs one of them.
 const UNDER_FAULTS: [&str; 4] = [PARALLEL, SERIAL, SINGLETON, ANYTIME];
@@ -35,6 +36,8 @@ struct Template(BTreeMap<&'static str, Vec<String>>);
 #[derive(Clone)]
 pub struct TestSuite {
     templates: Vec<Template>,
+    /// The programs in the folder that no run has, apart from those whose names say so.
+    pub ignored: Vec<String>,
     /// The command that ends each run.
     pub final_test: Option<String>,
     /// The user's model for the histories.
@@ -52,12 +55,14 @@ impl TestSuite {
     /// # Errors
     /// A folder cannot be read, has no command for the time of the faults, or has one that cannot be executed.
     pub fn new(test: &str) -> Result<TestSuite, Error> {
+        let mut ignored = Vec::new();
         let templates = match Path::new(test).is_dir() {
-            true => templates_in(Path::new(test))?,
+            true => templates_in(Path::new(test), &mut ignored)?,
             false => vec![Template(BTreeMap::from([(SINGLETON, vec![test.to_owned()])]))],
         };
         Ok(TestSuite {
             templates,
+            ignored,
             final_test: None,
             model: None,
             patience: None,
@@ -106,15 +111,19 @@ impl Template {
         self.0.get(prefix).map_or(&[], Vec::as_slice)
     }
 
-    /// Returns `None` if the folder has no command. Files without a known prefix are helpers.
-    fn read(folder: &Path) -> Result<Option<Template>, Error> {
+    /// Returns `None` if the folder has no command. Adds its other programs to the `ignored` ones.
+    fn read(folder: &Path, ignored: &mut Vec<String>) -> Result<Option<Template>, Error> {
         let mut template = Template::default();
         for path in entries(folder)?.into_iter().filter(|path| !path.is_dir()) {
             let name = path.file_name().unwrap_or_default().to_string_lossy();
             let mut prefixes = UNDER_FAULTS.into_iter().chain([FIRST, EVENTUALLY, FINALLY]);
-            let Some(prefix) = prefixes.find(|prefix| name.starts_with(prefix)) else { continue };
-            let about = path.metadata().map_err(|error| Error::file(&path, error))?;
-            if about.permissions().mode() & 0o111 == 0 {
+            let is_program = path.metadata().is_ok_and(|about| about.mode() & 0o111 != 0);
+            let Some(prefix) = prefixes.find(|prefix| name.starts_with(prefix)) else {
+                let is_unmeant = is_program && !name.starts_with(HELPER);
+                ignored.extend(is_unmeant.then(|| path.display().to_string()));
+                continue;
+            };
+            if !is_program {
                 return Err(Error::file(&path, "is a test command, but is not executable"));
             }
             let word = path.to_str().and_then(|text| shlex::try_quote(text).ok());
@@ -129,11 +138,11 @@ impl Template {
     }
 }
 
-fn templates_in(folder: &Path) -> Result<Vec<Template>, Error> {
-    let mut templates = Vec::from_iter(Template::read(folder)?);
+fn templates_in(folder: &Path, ignored: &mut Vec<String>) -> Result<Vec<Template>, Error> {
+    let mut templates = Vec::from_iter(Template::read(folder, ignored)?);
     if templates.is_empty() {
         for inner in entries(folder)?.iter().filter(|path| path.is_dir()) {
-            templates.extend(Template::read(inner)?);
+            templates.extend(Template::read(inner, ignored)?);
         }
     }
     if templates.is_empty() { Err(no_driver(folder)) } else { Ok(templates) }

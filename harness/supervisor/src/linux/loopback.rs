@@ -16,6 +16,9 @@ pub(super) const BUFFER: usize = 2_097_152;
 /// Largest number of connections that wait to be accepted. The kernel would try a further one again in real time.
 pub(super) const BACKLOG: u64 = 4096;
 
+/// The network of the nodes that have host names, for their sockets that take only IPv6.
+pub(super) const HOSTS_IN_VERSION_6: Ipv6Addr = Ipv6Addr::new(0xfd00, 0, 0, 0, 0, 0, 0, 0);
+
 /// Settings of TCP that switch off its timers, and its tuning by measured times.
 const SETTINGS: [(&str, &str); 15] = [
     // Root runs under another name here, and keeps the low ports.
@@ -46,7 +49,8 @@ const RTAX_INITCWND: u16 = 11;
 /// Netlink's number for a route without delayed acknowledgements.
 const RTAX_QUICKACK: u16 = 15;
 
-pub(super) fn set_up() -> io::Result<()> {
+/// `has_hosts` says that the nodes have addresses of their own.
+pub(super) fn set_up(has_hosts: bool) -> io::Result<()> {
     for (name, value) in SETTINGS {
         std::fs::write(format!("/proc/sys/net/ipv4/{name}"), value)?;
     }
@@ -61,9 +65,13 @@ pub(super) fn set_up() -> io::Result<()> {
     }
     if await_version_6() {
         // This route cannot be replaced, because only the kernel may give one its priority.
-        let route = route(&Ipv6Addr::LOCALHOST.octets(), 128);
-        request(&kernel, libc::RTM_DELROUTE, 0, &route)?;
-        request(&kernel, libc::RTM_NEWROUTE, libc::NLM_F_CREATE, &route)?;
+        let to_localhost = route(&Ipv6Addr::LOCALHOST.octets(), 128);
+        request(&kernel, libc::RTM_DELROUTE, 0, &to_localhost)?;
+        request(&kernel, libc::RTM_NEWROUTE, libc::NLM_F_CREATE, &to_localhost)?;
+        if has_hosts {
+            let to_hosts = route(&HOSTS_IN_VERSION_6.octets(), 64);
+            request(&kernel, libc::RTM_NEWROUTE, libc::NLM_F_CREATE, &to_hosts)?;
+        }
     }
     Ok(())
 }
@@ -94,7 +102,7 @@ fn route(address: &[u8], bits: u8) -> Vec<u8> {
     let (family, source) = if address.len() == 4 {
         (libc::AF_INET, &[127, 0, 0, 1][..])
     } else {
-        (libc::AF_INET6, address)
+        (libc::AF_INET6, &const { Ipv6Addr::LOCALHOST.octets() }[..])
     };
     let metrics = [(RTAX_QUICKACK, 1_u32), (RTAX_INITCWND, 10_000)];
     let metrics = metrics.map(|(kind, value)| attribute(kind, &value.to_ne_bytes()));

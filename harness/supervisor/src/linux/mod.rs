@@ -41,7 +41,8 @@ fn supervise() -> Result<Report, Error> {
     let job: Job = outside::job()?;
     let _core = namespaces::take_core()?;
     let visible = namespaces::enter(&job)?;
-    loopback::set_up().map_err(|error| cures::forbidden("setting up the loopback", &error))?;
+    loopback::set_up(!job.hosts.is_empty())
+        .map_err(|error| cures::forbidden("setting up the loopback", &error))?;
     let mut machine = machine::Machine::new(&job)?;
     machine.host_files.visible = visible;
     machine.adopt_first(first_process::start(&job)?)?;

@@ -21,9 +21,9 @@ pub(super) fn count(report: &mut SearchReport, run: &Examined) {
         all.failed += test.failures.len() as u64;
         all.requests += run.seeded.requests;
         all.judged_runs += u64::from(run.is_telling());
-        for command in test.passed.iter().chain(test.failures.iter().map(|one| &one.command)) {
-            all.never_ended.remove(command);
-        }
+        all.has_checked_a_node |= run.diagnosis.assertions.has_checked_a_node;
+        all.never_passed.retain(|command| !test.passed.contains(command));
+        all.ever_failed.extend(test.failures.iter().map(|one| one.command.clone()));
     }
     if let Some(node) = run.diagnosis.unread.first() {
         report.unread.get_or_insert_with(|| Unread { runs: 0, first: node.clone() }).runs += 1;

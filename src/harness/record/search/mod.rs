@@ -59,7 +59,8 @@ pub(super) fn run(
         skipped: args.findings.skipped().into_iter().map(|name| (name, 0)).collect(),
         possible_faults: fault_names(system, space.tests().is_some()),
         test: space.tests().map(|tests| TestCoverage {
-            never_ended: tests.commands().cloned().collect(),
+            never_passed: tests.commands().cloned().collect(),
+            ignored: tests.ignored.clone(),
             needs_history: tests.model.is_some()
                 || args.object.is_some()
                 || args.judging.level.is_some(),

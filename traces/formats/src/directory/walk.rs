@@ -135,6 +135,7 @@ impl Walk {
             match tool {
                 Some(Tool::Etcd) if layouts::client_number(&path).is_some() => {}
                 Some(Tool::Jepsen) if plain_name(&path) == "independent" => {}
+                Some(Tool::Recorder) if plain_name(&path) == "test" => {}
                 _ if path.is_symlink() || layouts::is_link_name(&path) => {
                     self.links.push_back((path, is_in_run));
                 }

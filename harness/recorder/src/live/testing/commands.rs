@@ -5,6 +5,7 @@ use std::io::{self, Write};
 use std::os::unix::process::{CommandExt, ExitStatusExt};
 use std::path::PathBuf;
 use std::process::{Command, ExitStatus, Stdio};
+use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use nix::sys::signal::{Signal, killpg};
@@ -13,12 +14,11 @@ use nix::unistd::Pid;
 use crate::live::log::{Log, last_lines};
 use crate::live::own_nodes::{ADDRESSES, DATA};
 use crate::live::process::{Node, died_of};
-use crate::own_test::{TEST, TEST_HISTORY, TestFailure, TestResult, log_of_lane};
+use crate::own_test::{HISTORIES, TEST, TestFailure, TestResult, log_of_lane};
 use crate::{Error, Output};
 
-/// Without these, a Python test that hangs would show no output, and pytest would share a cache between all runs.
-const FOR_PYTHON: [(&str, &str); 2] =
-    [("PYTHONUNBUFFERED", "1"), ("PYTEST_ADDOPTS", "-p no:cacheprovider")];
+/// The variable with further options of pytest, which would otherwise share its cache between all runs.
+const PYTEST: &str = "PYTEST_ADDOPTS";
 
 /// The part that a command has in a run.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -50,6 +50,8 @@ pub(super) struct Commands<'a> {
     addresses: String,
     /// The directory that they share.
     pub(super) data: PathBuf,
+    /// Number of commands so far.
+    started: AtomicU32,
     /// By the ids of their groups of processes.
     running: Mutex<BTreeMap<u32, Running>>,
     result: Mutex<TestResult>,
@@ -58,10 +60,12 @@ pub(super) struct Commands<'a> {
 impl<'a> Commands<'a> {
     pub(super) fn new(output: &'a Output, endpoints: &[String]) -> Result<Commands<'a>, Error> {
         let data = Node::data(&output.directory.join(TEST));
-        std::fs::create_dir_all(&data).map_err(|error| Error::file(&data, error))?;
+        for folder in [&data, &output.directory.join(HISTORIES)] {
+            std::fs::create_dir_all(folder).map_err(|error| Error::file(folder, error))?;
+        }
         let (addresses, running, result) =
             (endpoints.join(","), Mutex::default(), Mutex::default());
-        Ok(Commands { output, addresses, data, running, result })
+        Ok(Commands { output, addresses, data, started: 0.into(), running, result })
     }
 
     pub(super) fn result(&self) -> MutexGuard<'_, TestResult> {
@@ -115,12 +119,17 @@ impl<'a> Commands<'a> {
         let mut file = std::fs::File::options().create(true).append(true).open(path)?;
         writeln!(file, "$ {command}")?;
         let (start, log) = (file.metadata()?.len(), Log::open(path, passwords, progress)?);
+        let number = self.started.fetch_add(1, Ordering::Relaxed) + 1;
+        let for_pytest = std::env::var(PYTEST).unwrap_or_default();
         let mut child = Command::new("sh")
             .args(["-c", command])
             .env(ADDRESSES, &self.addresses)
             .env(DATA, &self.data)
-            .env("QUORATE_HISTORY", directory.join(TEST_HISTORY))
-            .envs(environment.variables_of_assertions().iter().chain(&FOR_PYTHON).copied())
+            .env("QUORATE_HISTORY", directory.join(format!("{HISTORIES}/{number:04}.jsonl")))
+            .envs(environment.variables_of_assertions().iter().copied())
+            .env(PYTEST, format!("-o cache_dir=/tmp/pytest-cache {for_pytest}"))
+            // Otherwise, a test in Python that hangs would show no output.
+            .env("PYTHONUNBUFFERED", "1")
             .stdin(Stdio::null())
             .stdout(log.stream()?)
             .stderr(log.stream()?)

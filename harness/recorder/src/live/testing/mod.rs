@@ -15,7 +15,7 @@ use self::drivers::Drivers;
 use super::fault_injection::{FaultInjector, FaultyNodes};
 use super::recovery::LONG_RECOVERY;
 use super::{Clock, Cluster, Server, Setup};
-use crate::own_test::{AwaitsSetup, SETUP_COMPLETE};
+use crate::own_test::{AwaitsSetup, HISTORIES, SETUP_COMPLETE};
 use crate::{Error, Output, Plan, Test};
 
 /// Time that a message of the test takes to a node. Computing takes no virtual time, so without it, a short test would
@@ -64,6 +64,8 @@ pub(super) fn run(
         Ok::<(), Error>(())
     })?;
     cluster.end(output);
+    // This succeeds only if no command has left a history.
+    drop(std::fs::remove_dir(output.directory.join(HISTORIES)));
     if !plan.keep_data {
         drop(std::fs::remove_dir_all(&commands.data));
     }

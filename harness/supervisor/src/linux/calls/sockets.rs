@@ -37,6 +37,7 @@ impl Machine {
                 if socket.is_internet() {
                     self.network.claim(&socket, thread.node)?;
                 } else if thread.node != OUTSIDE {
+                    self.network.has_unix_listener = true;
                     self.remark(
                         "a node listens on a Unix socket, which no fault of the network hits"
                             .into(),
@@ -46,6 +47,11 @@ impl Machine {
             }
             // At this level, only options for time stamps are traced.
             (Sysno::setsockopt, libc::SOL_SOCKET) => Err(Errno::ENOPROTOOPT),
+            (Sysno::connect, _) if !socket.is_internet() => {
+                let is_test = thread.node == OUTSIDE && self.network.latency.is_some();
+                self.report.requests += u64::from(is_test && self.network.has_unix_listener);
+                Ok(Action::Pass)
+            }
             _ if !socket.is_internet() => Ok(Action::Pass),
             (Sysno::setsockopt, libc::IPPROTO_TCP) if IGNORED_OPTIONS.contains(&(third as i32)) => {
                 DONE

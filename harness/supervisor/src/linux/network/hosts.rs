@@ -11,13 +11,14 @@ use nix::sys::socket::{getsockopt, setsockopt, sockopt};
 use super::{Network, OUTSIDE, own_address};
 use crate::job::host_address;
 use crate::linux::descriptors::Descriptor;
+use crate::linux::loopback::HOSTS_IN_VERSION_6;
 
 /// The names of the nodes, and the ports that they use. Empty if they share one host.
 #[derive(Default)]
 pub(in crate::linux) struct Hosts {
     pub names: Vec<String>,
-    /// Each port with a node that has bound it.
-    ports: BTreeSet<(u16, usize)>,
+    /// Each port with a node that has bound it, and whether it has done so only for IPv6.
+    ports: BTreeSet<(u16, usize, bool)>,
 }
 
 impl Hosts {
@@ -37,18 +38,20 @@ impl Network {
         if self.hosts.name_of(node).is_none() || !is_shared(wanted.ip()) {
             return Ok(None);
         }
-        if wanted.is_ipv6() && getsockopt(&socket.file, sockopt::Ipv6V6Only)? {
-            // Host names stand for IPv4, so this socket only needs an address that no other node has.
+        let is_only_version_6 = wanted.ip() == Ipv6Addr::LOCALHOST
+            || wanted.is_ipv6() && getsockopt(&socket.file, sockopt::Ipv6V6Only)?;
+        if is_only_version_6 {
+            // No interface has this address, although a route leads to it.
             setsockopt(&socket.file, sockopt::IpFreebind, &true)?;
-            let unused = Ipv6Addr::new(0xfd00, 0, 0, 0, 0, 0, 0, node as u16);
-            return Ok(Some(SocketAddr::new(unused.into(), wanted.port())));
+            return Ok(Some(at_node_in_version_6(node, wanted)));
         }
         Ok(Some(at_node(node, wanted)))
     }
 
-    /// Notes the port of a socket that has just been bound to the address of its node.
+    /// Notes the port of a socket that has just been bound to an address of its node.
     pub fn note_port(&mut self, socket: &Descriptor, node: usize) -> nix::Result<()> {
-        self.hosts.ports.insert((own_address(socket)?.port(), node));
+        let own = own_address(socket)?;
+        self.hosts.ports.insert((own.port(), node, own.ip().to_canonical().is_ipv6()));
         Ok(())
     }
 
@@ -60,9 +63,16 @@ impl Network {
         to: SocketAddr,
     ) -> nix::Result<SocketAddr> {
         if is_shared(to.ip()) {
-            let users = self.hosts.ports.range((to.port(), 0)..=(to.port(), usize::MAX));
-            let user = users.map(|(_, user)| *user).min_by_key(|user| *user != node);
-            return Ok(user.map_or(to, |user| at_node(user, to)));
+            let all = self.hosts.ports.range((to.port(), 0, false)..=(to.port(), usize::MAX, true));
+            let may_be_version_6 = to.ip().to_canonical().is_ipv6();
+            let users = all.filter(|(.., is_version_6)| may_be_version_6 || !is_version_6);
+            return Ok(
+                match users.min_by_key(|(_, user, is_version_6)| (*user != node, !is_version_6)) {
+                    Some((_, user, true)) => at_node_in_version_6(*user, to),
+                    Some((_, user, false)) => at_node(*user, to),
+                    None => to,
+                },
+            );
         }
         let has_host = node != OUTSIDE && !self.hosts.names.is_empty();
         if has_host && to.ip().to_canonical().is_ipv4() && own_address(socket)?.port() == 0 {
@@ -75,7 +85,7 @@ impl Network {
 /// Whether an address would mean the same to all nodes, although each takes it for its own.
 fn is_shared(address: IpAddr) -> bool {
     let address = address.to_canonical();
-    address.is_unspecified() || address == Ipv4Addr::LOCALHOST
+    address.is_unspecified() || address == Ipv4Addr::LOCALHOST || address == Ipv6Addr::LOCALHOST
 }
 
 /// Returns the same port at a node, in the same family of addresses.
@@ -83,4 +93,11 @@ fn at_node(node: usize, address: SocketAddr) -> SocketAddr {
     let own = host_address(node - 1);
     let ip = if address.is_ipv4() { own.into() } else { own.to_ipv6_mapped().into() };
     SocketAddr::new(ip, address.port())
+}
+
+fn at_node_in_version_6(node: usize, address: SocketAddr) -> SocketAddr {
+    SocketAddr::new(
+        Ipv6Addr::from_bits(HOSTS_IN_VERSION_6.to_bits() + node as u128).into(),
+        address.port(),
+    )
 }

@@ -51,6 +51,8 @@ pub(super) struct Network {
     pub hosts: Hosts,
     /// Once a test runs, the time that each of its messages takes to a node.
     pub latency: Option<Time>,
+    /// Whether a test can also reach a node through a Unix socket.
+    pub has_unix_listener: bool,
     queues: Vec<Queue>,
 }
 
