@@ -171,10 +171,12 @@ fn each_command_may_overwrite_its_history_and_no_secret_stays_there() {
     let workshop = Workshop::new();
     let line =
         |fields: &str| format!("ask GET a; echo '{{\"process\":1,{fields}}}' > $QUORATE_HISTORY");
-    let write = line(r#""f":"write","value":1,"type":"info","error":"'$TOKEN'","invoke":1"#);
-    workshop.script("final", &line(r#""f":"read","result":2,"type":"ok","invoke":2,"return":3"#));
+    let write =
+        line(r#""f":"write","value":1,"type":"ok","node":"'$TOKEN'","invoke":0,"return":1"#);
+    workshop
+        .script("final", &line(r#""f":"read","result":null,"type":"ok","invoke":2,"return":3"#));
     let found = workshop.search("ok", &write, "--final-test ./final --env TOKEN");
-    let finding = workshop.only_finding(found, "not-linearizable");
+    let finding = workshop.only_finding(found, "stale-read");
     assert_eq!(finding["operations"], 2);
     assert_nowhere("made-up", &workshop.path("out"));
 }
@@ -212,7 +214,8 @@ fn an_assertion_of_the_real_sdk_is_a_finding_that_its_message_skips() {
     );
     workshop.write_program("check.py", &python);
     let options = "--env TOKEN --runs 1 --faults none";
-    let finding = workshop.only_finding(workshop.search("ok", "python3 check.py", options), name);
+    let finding =
+        workshop.only_finding(workshop.search("ok", "ask GET a; python3 check.py", options), name);
     assert!(finding["summary"].to_string().contains("in the test, at "), "{finding}");
     assert!(finding["summary"].to_string().contains("check.py:3"), "{finding}");
     assert_eq!(finding["details"], r#"{"token":"***"}"#);

@@ -278,6 +278,17 @@ fn a_skipped_stale_read_or_duplicate_hides_no_loss() {
 
 #[test]
 #[ignore = "starts live servers"]
+fn the_write_that_tests_the_recovery_hides_no_loss() {
+    let workshop = Workshop::new();
+    let loss = json!({"at_ms": 1000, "for_ms": 9000, "fault": "kill", "target": "all"});
+    let schedule = json!({"schema": 1, "steps": [loss]});
+    std::fs::write(workshop.path("schedule.json"), schedule.to_string()).unwrap();
+    let options = "--nodes 1 --seconds 2 --rate 20 --schedule schedule.json --level eventual";
+    workshop.assert_found_at_once("./kv memory", options, "lost-write");
+}
+
+#[test]
+#[ignore = "starts live servers"]
 fn a_slow_start_is_shown_and_leads_to_fewer_and_longer_runs() {
     let workshop = Workshop::new();
     let node =

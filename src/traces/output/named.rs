@@ -49,10 +49,25 @@ impl Operations {
                 [workloads::Anomaly::Unexpected, workloads::Anomaly::Duplicated].contains(&other)
             }
         };
-        let proven = losses.findings.iter().filter(is_proven);
-        all.extend(proven.map(|finding| counted(history, losses, finding, false)));
+        for finding in losses.findings.iter().filter(is_proven) {
+            let stale = all.iter().position(|one| is_effect_of(history, one, finding));
+            let is_main = stale.is_some_and(|place| all.remove(place).is_main);
+            all.push(counted(history, losses, finding, is_main));
+        }
         all
     }
+}
+
+/// Whether a stale read has found the same as a final read that proves a loss, so that it was not stale at all.
+fn is_effect_of(history: &History, read: &NamedViolation, loss: &workloads::Finding) -> bool {
+    let seen = |place: u32| {
+        let operation = &history.operations[place as usize];
+        (operation.key, operation.result)
+    };
+    let is_final = |place: &u32| loss.items.iter().any(|item| seen(item.shown_by) == seen(*place));
+    read.name == Anomaly::StaleRead.name()
+        && loss.anomaly == workloads::Anomaly::Lost
+        && read.operations.last().is_some_and(is_final)
 }
 
 impl Workload {

@@ -9,7 +9,7 @@ use super::clients::Client;
 use super::fault_injection::FaultInjector;
 use super::preflight::at_each_node;
 use crate::workload::Workload;
-use crate::{FinalReads, Plan, ReadMode, final_reads};
+use crate::{Call, FinalReads, Plan, ReadMode, final_reads};
 
 /// The time from the last fault to the final reads, in which a leader can notice that it was replaced.
 const SETTLING_TIME: Duration = Duration::from_secs(3);
@@ -173,7 +173,11 @@ impl Recovery<'_, '_> {
         loop {
             let mut errors = Vec::new();
             for client in self.clients {
-                let request = workload.next(plan.transactions, plan.duration.as_nanos() as u64);
+                let mut request = workload.next(plan.transactions, plan.duration.as_nanos() as u64);
+                if let Call::Write(_) = request.call {
+                    // In a register of the workload, this write could replace a lost one, and hide that.
+                    request.key = self.injector.setup.keys + 1;
+                }
                 match client.write_finally(request) {
                     Ok(()) => return Ok(()),
                     Err(why) => errors.push(why),

@@ -20,6 +20,7 @@ pub(super) fn contents(descriptor: &Descriptor, node: &mut Node, now: Time) -> O
             let first = real().split("\n\n").next()?.to_owned();
             with_values(&first, |name, _| name.starts_with("cpu MHz").then_some("1000.000")) + "\n"
         }
+        ["proc", "sys", "fs", "file-nr"] => "1024\t0\t1048576\n".to_owned(),
         ["proc", "loadavg"] => "0.00 0.00 0.00 1/1 1\n".to_owned(),
         ["proc", "uptime"] => {
             format!("{}.00 0.00\n", node.clocks.read(Clock::Monotonic, now) / SECOND)
@@ -39,6 +40,8 @@ pub(super) fn contents(descriptor: &Descriptor, node: &mut Node, now: Time) -> O
         ["sys", .., "since_epoch"] => format!("{}\n", node.clocks.read(Clock::Wall, now) / SECOND),
         ["proc", "diskstats" | "vmstat" | "interrupts" | "schedstat" | "timer_list"]
         | ["proc", "driver", "rtc"]
+        | ["proc", "pressure", _]
+        | ["proc", .., "net", "netstat" | "snmp" | "snmp6" | "sockstat" | "sockstat6"]
         | ["sys", .., "rtc", _, "date" | "time"]
         | ["proc", .., "sched" | "smaps" | "smaps_rollup"] => String::new(),
         ["proc", .., "stat"] => without_usage(&real())?,
