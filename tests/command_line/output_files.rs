@@ -72,7 +72,7 @@ pub const FAULTY: &str = r#"-- sed -u -e 's/.*"timeout".*/{"error":"no"}/;t' -e 
 
 /// Options that only read, and those that `directories_and_transcripts_of_others_are_left_alone` tests.
 const OTHERS: &str = "--allow --hosts --secret-file --schedule --password-file --cacert --cert --key --histories \
-                      --checkpoint --disk --out --kit --tlc";
+                      --checkpoint --disk --out --kit --tlc --procfile";
 
 #[test]
 fn each_option_with_a_file_is_in_a_table() {

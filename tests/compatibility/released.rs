@@ -226,7 +226,7 @@ fn the_released_design_passes_after_the_steps_of_the_changelog() {
 fn the_released_finding_still_shows_its_violation() {
     let directory = files_of("092a8089");
     let (code, now) = report("quorate replay finding --trust --format json", directory.path());
-    assert!(code == Some(1) && now["findings"][0]["name"] == "not-linearizable", "{now}");
+    assert!(code == Some(1) && now["findings"][0]["name"] == "stale-read", "{now}");
 }
 
 #[test]

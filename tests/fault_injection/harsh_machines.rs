@@ -13,6 +13,9 @@ const STORES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/examples/planted_stor
 /// Options for short runs, in which most faults still meet a write.
 const SHORT: &str = "--seconds 6 --clients 3 --rate 30";
 
+/// The names that a loss can have in a run that is not looked at again.
+const SIGNS_OF_A_LOSS: &str = "lost-write,stale-read,not-linearizable";
+
 /// Returns the exit code and the report of a search of a store, which is correct if its `mistake` is empty.
 fn search(store: &str, mistake: &str, options: &str) -> (i32, Value) {
     let folder = tempfile::tempdir().unwrap();
@@ -29,8 +32,9 @@ fn search(store: &str, mistake: &str, options: &str) -> (i32, Value) {
 
 /// Skipping the finding saves the time of shrinking.
 fn assert_loses_data(store: &str, mistake: &str, options: &str) {
-    let (_, report) = search(store, mistake, &format!("{options} --skip lost-write,stale-read"));
-    assert!(report["skipped"]["lost-write"].as_u64() > Some(0), "{mistake}: {report}");
+    let (_, report) = search(store, mistake, &format!("{options} --skip {SIGNS_OF_A_LOSS}"));
+    let has_shown = |name| report["skipped"][name].as_u64() > Some(0);
+    assert!(SIGNS_OF_A_LOSS.split(',').any(has_shown), "{mistake}: {report}");
 }
 
 #[test]

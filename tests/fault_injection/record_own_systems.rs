@@ -87,10 +87,11 @@ fn the_planted_mistake_of_the_example_is_found_by_both_clients() {
 #[ignore = "starts live servers"]
 fn a_fault_for_the_leader_waits_for_a_slow_client_and_lasts_its_whole_time() {
     let python = python();
+    let changed = |edit| format!(r#"'{python}' -S -c "$(sed '{edit}' '{CLIENT}')""#);
     let cases = [
-        (format!("sleep 2.2; '{python}' -S '{CLIENT}'"), "partition n1 for 0.5 s\n"),
+        (changed("s/host, port =/import time; time.sleep(2.2); &/"), "partition n1 for 0.5 s\n"),
         (
-            format!("'{python}' -S '{CLIENT}' | sed -u s/true/false/"),
+            changed("s/n1/none/"),
             "partition n3 for 0.5 s (a random node, because no leader is known)\n",
         ),
     ];
@@ -197,6 +198,7 @@ fn a_client_gets_addresses_credentials_and_operations_on_sets_and_queues() {
         let open = serde_json::json!({
             "f": "open", "node": "n1", "address": "any/thing", "object": object, "timeout_ms": questions[0]["timeout_ms"],
             "user": "me", "password": "word", "tls": { "cacert": "ca.jks", "cert": null, "key": null, "verify": true },
+            "socket": questions[0]["socket"].as_str().expect("a path"),
         });
         assert_eq!(questions[0], open);
         let prefix = format!("{}/", report["prefix"].as_str().expect("text"));

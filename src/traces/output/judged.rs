@@ -44,7 +44,7 @@ pub(crate) trait Judged {
     }
     /// Returns the violations that have names, such as `lost-write`.
     #[cfg(feature = "record")]
-    fn named_violations(&self) -> Vec<super::NamedViolation>;
+    fn named_violations(&self) -> Vec<NamedViolation>;
     /// Returns the end of the report, which shows a violation.
     fn evidence(&self) -> String;
     /// Returns the fields for the JSON. `level` is the level or the guarantee that the headline is about.
@@ -59,6 +59,17 @@ pub(crate) trait Judged {
     ) -> HistoryPage;
     #[cfg(feature = "explore")]
     fn for_server(self: Box<Self>) -> explorer::Recording;
+}
+
+/// A violation that has a name of its own.
+#[cfg(feature = "record")]
+pub(crate) struct NamedViolation {
+    pub(crate) name: String,
+    pub(crate) sentence: String,
+    /// The indices of the operations that show it.
+    pub(crate) operations: Vec<u32>,
+    /// Whether the verdict is about this one. The others lie behind it.
+    pub(crate) is_main: bool,
 }
 
 /// The result of one check of a history.

@@ -22,10 +22,10 @@ mod workload;
 
 pub(crate) use joined::Joined;
 pub(crate) use judged::Judged;
+#[cfg(feature = "record")]
+pub(crate) use judged::NamedViolation;
 #[cfg(feature = "explore")]
 pub(crate) use judged::WORDS;
-#[cfg(feature = "record")]
-pub(crate) use named::NamedViolation;
 pub(crate) use operations::Operations;
 pub(crate) use recording::Recording;
 #[cfg(feature = "record")]

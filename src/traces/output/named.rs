@@ -7,20 +7,11 @@ use explanations::{Anomaly, ShortReason, WorkloadWords};
 use history::History;
 
 use super::contradiction_explanation::describe;
+use super::judged::NamedViolation;
 use super::{Operations, Transactions, Workload, workload};
 
 /// Time for which a history is searched for a lost write. That of a usual run takes some milliseconds.
 const SEARCH_TIME: Duration = Duration::from_secs(5);
-
-/// A violation that has a name of its own.
-pub(crate) struct NamedViolation {
-    pub(crate) name: String,
-    pub(crate) sentence: String,
-    /// The indices of the operations that show it.
-    pub(crate) operations: Vec<u32>,
-    /// Whether the verdict is about this one. The others lie behind it.
-    pub(crate) is_main: bool,
-}
 
 impl Operations {
     pub(super) fn named(&self) -> Vec<NamedViolation> {

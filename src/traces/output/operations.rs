@@ -149,7 +149,7 @@ impl Judged for Operations {
     }
 
     #[cfg(feature = "record")]
-    fn named_violations(&self) -> Vec<super::NamedViolation> {
+    fn named_violations(&self) -> Vec<super::judged::NamedViolation> {
         self.named()
     }
 

@@ -140,7 +140,7 @@ impl Judged for Transactions {
     }
 
     #[cfg(feature = "record")]
-    fn named_violations(&self) -> Vec<super::NamedViolation> {
+    fn named_violations(&self) -> Vec<super::judged::NamedViolation> {
         self.named()
     }
 

@@ -114,7 +114,7 @@ impl Judged for Workload {
     }
 
     #[cfg(feature = "record")]
-    fn named_violations(&self) -> Vec<super::NamedViolation> {
+    fn named_violations(&self) -> Vec<super::judged::NamedViolation> {
         self.named()
     }
 

@@ -77,6 +77,11 @@ impl ClientProcess {
         }
     }
 
+    /// Brings the log up to date, which otherwise happens only at the end if it has to be masked.
+    pub(super) fn copy_log(&mut self) {
+        self.log.iter_mut().for_each(Log::copy);
+    }
+
     /// Says how the process has ended, after [`ClientProcess::ask`] has returned `None`.
     pub(super) fn end(&mut self) -> String {
         match self.process.wait_briefly() {

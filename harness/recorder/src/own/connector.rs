@@ -23,7 +23,7 @@ enum Kind {
 
 /// A process of the client that serves many connections. Dropping it ends the process, and removes its socket.
 struct Listener {
-    _process: ClientProcess,
+    process: ClientProcess,
     folder: TempDir,
 }
 
@@ -48,11 +48,14 @@ impl<'a> Connector<'a> {
         let start = || ClientProcess::start(self.command, self.output, timeout);
         let connect = |folder| ClientProcess::connect(&socket_in(folder), self.output, timeout);
         let mut kind = self.kind.lock().unwrap_or_else(PoisonError::into_inner);
-        let known = match &*kind {
+        let known = match &mut *kind {
             Kind::Unknown => None,
             Kind::ProcessForEach => Some(start()?),
             // If the process has ended, another takes its place.
-            Kind::Listening(listener) => connect(&listener.folder).ok(),
+            Kind::Listening(listener) => {
+                listener.process.copy_log();
+                connect(&listener.folder).ok()
+            }
         };
         if let Some(process) = known {
             drop(kind);
@@ -72,7 +75,7 @@ impl<'a> Connector<'a> {
         let connection = connect(&folder).map_err(|error| {
             RequestError::Fatal(format!("the client does not listen at its `socket`: {error}"))
         })?;
-        *kind = Kind::Listening(Box::new(Listener { _process: process, folder }));
+        *kind = Kind::Listening(Box::new(Listener { process, folder }));
         drop(kind);
         first_answer(connection, question)
     }
