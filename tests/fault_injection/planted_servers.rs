@@ -256,12 +256,18 @@ fn no_secret_reaches_a_file_that_others_can_read() {
 #[ignore = "starts live servers"]
 fn a_skipped_stale_read_or_duplicate_hides_no_loss() {
     let workshop = Workshop::new();
-    let (_, report) = workshop
-        .record("--search --runs 1 --skip stale-read,lost-write", "./kv lease-wall,no-fsync");
+    let steps = json!([
+        {"at_ms": 300, "for_ms": 2000, "fault": "clock", "target": "n1", "by_ms": 2000, "ahead": true},
+        {"at_ms": 5000, "for_ms": 9000, "fault": "kill", "target": "n1"},
+    ]);
+    let schedule = json!({"schema": 1, "steps": steps});
+    std::fs::write(workshop.path("schedule.json"), schedule.to_string()).unwrap();
+    let options = "--runs 1 --seconds 6 --rate 40 --schedule schedule.json --skip stale-read";
+    let (_, report) =
+        workshop.record(&format!("--search {options},lost-write"), "./kv lease-wall,memory");
     assert_eq!(report["skipped"], json!({"lost-write": 1, "stale-read": 1}));
-    let report =
-        workshop.assert_passes("./kv lease-wall", "--runs 2 --faults clock --skip stale-read");
-    assert!(report["skipped"]["stale-read"].as_u64() > Some(0), "{report}");
+    let report = workshop.assert_passes("./kv lease-wall", options);
+    assert_eq!(report["skipped"]["stale-read"], 1);
     assert!(report["outcome"]["not_checked"].to_string().contains("looks like a stale read"));
 
     for (mode, lost) in [("redelivers", 0), ("redelivers-and-forgets", 1)] {
