@@ -1,4 +1,4 @@
-// The page of a command's result: its outcome over a history, logs of servers, a counterexample or a measurement.
+// The page of a command's result: its outcome over a run, a history, logs of servers, a counterexample or a measurement.
 
 import { html, classes, useEffect, useKeys, useState } from './common/preact-helpers.js';
 import { postForText } from './common/api.js';
@@ -11,19 +11,23 @@ import { leadersOnAxis } from './history/leaders.js';
 import { HistoryPage, historyLook } from './history/page.js';
 import { LessonPage } from './lesson-page.js';
 import { MeasuredReport, pageKeys } from './measure-page.js';
+import { RunData } from './run/data.js';
+import { FindingsPage } from './run/findings.js';
+import { RunPage } from './run/page.js';
 import { specialParts } from './trace/data.js';
 import { TracePage, placeIn } from './trace/page.js';
 
-const PART_NAMES = { history: 'History', lesson: 'Lesson', leaders: 'Leaders', steps: 'Steps' };
+const PART_NAMES = { findings: 'Findings', timeline: 'Timeline', history: 'History', lesson: 'Lesson', leaders: 'Leaders', steps: 'Steps' };
 
 /** Shows `content`, the JSON of a report. `tabs` and `first` are for its trace, `columns` and `isLasting` for its
  * history. */
 export function ResultPage({ content, tabs, first, columns, isLasting, hasServer }) {
   const { query } = readRoute(location.hash);
   const [history] = useState(() => historyIn(content, columns));
+  const [run] = useState(() => content.run && new RunData(content.run, history));
   const { scenario, observed } = specialParts(content.trace);
-  const parts = [history && 'history', scenario && 'lesson', accountsIn(content).length > 0 && 'leaders', tabs && 'steps'].filter(Boolean);
-  const [part, setPart] = useState([query.get('view'), firstPart(content), ...parts].find((one) => parts.includes(one)));
+  const parts = [content.findings && 'findings', run && 'timeline', history && 'history', scenario && 'lesson', accountsIn(content).length > 0 && 'leaders', tabs && 'steps'].filter(Boolean);
+  const [part, setPart] = useState([query.get('view'), query.has('op') && 'history', firstPart(content), ...parts].find((one) => parts.includes(one)));
   const [hasSwitched, setSwitched] = useState(false);
   const showPart = (to) => {
     setPart(to);
@@ -38,6 +42,8 @@ export function ResultPage({ content, tabs, first, columns, isLasting, hasServer
     partsSwitch: parts.length > 1 && html`<${PartsSwitch} parts=${parts} part=${part} showPart=${showPart} />`,
     asReport: hasServer && ((view) => reportOf(content, history, view)),
   };
+  if (part === 'findings') return html`<${FindingsPage} findings=${content.findings} result=${result} />`;
+  if (part === 'timeline') return html`<${RunPage} run=${run} result=${result} hasServer=${hasServer} />`;
   if (part === 'history') return html`<${HistoryPage} history=${history} result=${result} look=${historyLook(query)} isLasting=${isLasting} hasServer=${hasServer} />`;
   if (part === 'lesson') return html`<${LessonPage} trace=${tabs.known(0, 'found')} start=${placeIn(query).row} partsSwitch=${result.partsSwitch} hasServer=${hasServer} />`;
   if (tabs) return html`<${TracePage} tabs=${tabs} result=${result} first=${hasSwitched ? placeIn(query) : first} hasServer=${hasServer} />`;
@@ -56,7 +62,9 @@ function accountsIn({ trace }) {
   return specialParts(trace).observed?.accounts ?? [];
 }
 
-function firstPart({ kind, trace }) {
+function firstPart({ kind, trace, run, findings }) {
+  if (findings) return 'findings';
+  if (run?.summary.length > 0) return 'timeline';
   if (kind === 'history') return 'history';
   if (specialParts(trace).scenario) return 'lesson';
   return trace?.violation === null && accountsIn({ trace }).length > 0 ? 'leaders' : 'steps';

@@ -15,6 +15,7 @@
 //! | `page.rs` | the outcome of a command with its evidence |
 //! | `trace/` | executes a path, and computes its messages, its verdicts and its states. Most states are patches of the previous one. `saved_counterexample.rs` and `scenario.rs` supply paths |
 //! | `history/` | the page of a recording, with the reason for a violation, the states of the object and the plot of latency. `in_parts.rs` holds a large recording, of which the page requests what it displays |
+//! | `run.rs` | a run of a cluster on one clock, and the list of a search's findings |
 //! | `measured.rs`, `graph.rs`, `reached_state.rs` | the results of an experiment; all states of a small scope; the possible events in one state |
 //! | `export/` | converts a path for other programs, and to a regression test |
 //! | `html_report.rs`, `assets.rs` | the single file, and the scripts that are compiled into the program |
@@ -43,6 +44,7 @@ mod measured;
 mod page;
 mod problem;
 mod reached_state;
+mod run;
 mod saved_counterexample;
 mod scenario;
 #[cfg(feature = "server")]
@@ -66,6 +68,7 @@ pub use measured::{
 pub use page::{CheckView, OutcomeView, Page};
 pub use problem::Problem;
 pub use reached_state::{ImpossibleStep, Possibilities, ReachedState, Verdict, explore};
+pub use run::{FindingLink, LineView, RunEvent, RunView, SyncsView, TrafficView};
 pub use saved_counterexample::saved_trace;
 pub use scenario::scenario_trace;
 #[cfg(feature = "server")]

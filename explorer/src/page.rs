@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{HistoryPage, MeasuredView, Trace};
+use crate::{FindingLink, HistoryPage, MeasuredView, RunView, Trace};
 
 /// The outcome of a command with its evidence. Each part may be absent.
 #[derive(Clone, Debug, Default)]
@@ -15,6 +15,10 @@ pub struct Page {
     pub trace: Option<Trace>,
     /// The results of an experiment.
     pub measured: Option<MeasuredView>,
+    /// What the nodes of a deterministic run did and logged.
+    pub run: Option<RunView>,
+    /// The findings of a search that has several.
+    pub findings: Vec<FindingLink>,
     /// Whether the logs have a worse verdict than the history, and so are shown first.
     pub begins_with_trace: bool,
     /// Reading of the logs' clock in seconds at time 0 of the history; `None` if it is unknown.
@@ -68,6 +72,10 @@ pub(crate) struct PageView<'a> {
     #[serde(skip_serializing_if = "Option::is_none")]
     measured: Option<&'a MeasuredView>,
     #[serde(skip_serializing_if = "Option::is_none")]
+    run: Option<&'a RunView>,
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    findings: &'a [FindingLink],
+    #[serde(skip_serializing_if = "Option::is_none")]
     logs_clock: Option<f64>,
 }
 
@@ -86,6 +94,8 @@ impl Page {
             history: self.history.as_ref(),
             trace: self.trace.as_ref(),
             measured: self.measured.as_ref(),
+            run: self.run.as_ref(),
+            findings: &self.findings,
             logs_clock: self.logs_clock,
         }
     }

@@ -134,7 +134,9 @@ fn run_verb(context: &Context, verb: Verb) -> Result<Exit, Failure> {
         Verb::Compare(args) => compare::run(context, &args),
         Verb::Measure(args) => measure::run(context, &args),
         #[cfg(feature = "record")]
-        Verb::Replay(args) if args.file.is_dir() => record::replay::run(context, &args),
+        Verb::Replay(args) if record::replay::is_meant(&args) => {
+            record::replay::run(context, &args)
+        }
         Verb::Replay(args) => replay::run(context, &args),
         Verb::Drive(args) => drive::run(context, &args),
         #[cfg(feature = "explore")]

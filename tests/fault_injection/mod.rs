@@ -1,6 +1,7 @@
 //! The command `record`, on simulated and on real clusters.
 
 mod harsh_machines;
+mod looking_inside;
 mod own_tests;
 mod planted_servers;
 mod record;

@@ -32,7 +32,7 @@ pub const DIED_OF: &str = "died of";
 pub const STOP: &str = "stop";
 
 /// Name of the file with the responses of watches.
-pub(crate) const WATCHES: &str = "watches.jsonl";
+pub const WATCHES: &str = "watches.jsonl";
 
 /// Name of the file with the calls of all operations except reads. If this program is killed, the file still
 /// has the calls that had not returned. The file is deleted when the recording is complete.

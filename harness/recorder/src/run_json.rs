@@ -116,6 +116,16 @@ struct Fields {
     deterministic: Option<bool>,
 }
 
+impl Fields {
+    fn read(directory: &Path) -> Option<Fields> {
+        let text = base::text::read(&directory.join(RUN)).ok()?;
+        let fields: Fields = serde_json::from_str(&text).ok()?;
+        // Serde reads a null as an absent field.
+        let final_reads = fields.finished.then_some(fields.final_reads.flatten());
+        Some(Fields { final_reads, ..fields })
+    }
+}
+
 /// The file [`RUN`] of a recording in progress.
 #[derive(Debug)]
 pub(crate) struct RunDescription {
@@ -158,17 +168,13 @@ impl RunDescription {
 
     /// Reads what a recorder under the supervisor has written, and adds what only the outside knows.
     pub(crate) fn of_supervised(directory: &Path, took: Duration) -> Option<RunDescription> {
-        let path = directory.join(RUN);
-        let inside: Fields = serde_json::from_slice(&std::fs::read(&path).ok()?).ok()?;
         let fields = Fields {
             command: masked_command_line(command_line()),
             wall_seconds: Some(took.as_secs_f64()),
-            // Serde reads a null as an absent field.
-            final_reads: inside.finished.then_some(inside.final_reads.flatten()),
             deterministic: Some(true),
-            ..inside
+            ..Fields::read(directory)?
         };
-        Some(RunDescription { path, fields: Mutex::new(fields) })
+        Some(RunDescription { path: directory.join(RUN), fields: Mutex::new(fields) })
     }
 
     fn fields(&self) -> MutexGuard<'_, Fields> {
@@ -239,6 +245,18 @@ impl RunDescription {
             .map_err(failed)?;
         std::fs::rename(&new, &self.path).map_err(failed)
     }
+}
+
+/// Gives a replay the command line of its `original`, whose options say how both are checked.
+///
+/// # Errors
+/// The file of the replay cannot be written.
+pub fn inherit_command(original: &Path, replay: &Path) -> Result<(), Error> {
+    let (Some(old), Some(new)) = (Fields::read(original), Fields::read(replay)) else {
+        return Ok(());
+    };
+    let fields = Mutex::new(Fields { command: old.command, ..new });
+    RunDescription { path: replay.join(RUN), fields }.write()
 }
 
 fn since_1970(time: SystemTime) -> Duration {

@@ -143,7 +143,12 @@ fn secrets(plan: &Plan, command_line: &[String]) -> Passwords {
     let mut passwords = plan.passwords(command_line);
     let settings = plan.settings.iter().filter(|(name, _)| is_secret(name));
     settings.for_each(|(_, value)| passwords.add(value));
-    plan.secret_variables.iter().flat_map(std::env::var).for_each(|value| passwords.add(&value));
+    with_values_of(&plan.secret_variables, passwords)
+}
+
+/// Adds the values of the environment variables with these names.
+pub(crate) fn with_values_of(variables: &[String], mut passwords: Passwords) -> Passwords {
+    variables.iter().flat_map(std::env::var).for_each(|value| passwords.add(&value));
     passwords
 }
 

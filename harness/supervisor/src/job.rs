@@ -11,6 +11,7 @@ use std::time::Duration;
 use serde::{Deserialize, Serialize};
 
 use crate::liberty::{Liberties, Liberty};
+use crate::observations::{Halt, Observations, Standstill};
 
 /// Where the processes of a run see [`Job::directory`], so that its real path cannot change the run.
 pub const DIRECTORY: &str = "/tmp/quorate-run";
@@ -48,6 +49,9 @@ pub struct Job {
     pub liberties: Liberties,
     /// The host name of each node, which has the address [`host_address`]. Without any, all nodes share `localhost`.
     pub hosts: Vec<String>,
+    /// The files within the directory whose lines get times. Lines also count for the log `NAME` once they are written
+    /// to a deleted file `NAME.*`, from which a program copies them.
+    pub logs: Vec<String>,
     /// Whether an early end kills all processes at once. Otherwise, the first one learns of it, and ends the run.
     pub is_disposable: bool,
     /// Processor time after which a thread without a system call counts as spinning.
@@ -98,6 +102,51 @@ pub struct Report {
     pub inputs: BTreeSet<String>,
     /// Where the run has differed from a real machine, such as a file that no loss of power can harm.
     pub remarks: BTreeSet<String>,
+    /// When its programs did what.
+    pub observations: Observations,
+}
+
+/// A run that stands still until this value is dropped, which kills its processes.
+#[derive(Debug)]
+pub struct Halted {
+    /// Its processes.
+    pub standstill: Standstill,
+    /// As [`Report::digests`], for the seconds that have ended.
+    pub digests: BTreeMap<u64, u64>,
+    host: Host,
+}
+
+impl Halted {
+    /// Returns the id of the real process from which all processes of the run descend.
+    #[must_use]
+    pub fn ancestor(&self) -> u32 {
+        self.host.process.id()
+    }
+}
+
+/// The process that has become the supervisor. It ends as soon as its input is closed, which also happens if this
+/// process is killed.
+#[derive(Debug)]
+struct Host {
+    process: Child,
+    directory: PathBuf,
+}
+
+impl Drop for Host {
+    fn drop(&mut self) {
+        drop(self.process.stdout.take());
+        drop(self.process.wait());
+        drop(std::fs::remove_dir_all(self.directory.join(OWN_FOLDER)));
+    }
+}
+
+/// Follows a run, as [`Job::run`] describes.
+type Listener<'a> = &'a mut dyn FnMut(&str) -> ControlFlow<()>;
+
+/// The last that the supervisor says.
+enum End {
+    Report(Box<Result<Report, Error>>),
+    Standstill(Standstill, BTreeMap<u64, u64>),
 }
 
 /// Why a run could not begin or go on. None of these says that a program is wrong.
@@ -127,8 +176,10 @@ pub(crate) enum Event {
     Message(String),
     /// The hash of all calls until the end of a virtual second.
     Digest { second: u64, digest: u64 },
-    /// The last line.
-    Ended(Result<Report, Error>),
+    /// The last line of a run that is halted.
+    Halted(Standstill),
+    /// The last line of any other.
+    Ended(Box<Result<Report, Error>>),
 }
 
 impl Job {
@@ -145,6 +196,7 @@ impl Job {
             follows_disks: false,
             liberties: Liberty::of_xfs(),
             hosts: Vec::new(),
+            logs: Vec::new(),
             is_disposable: false,
             spin_timeout: Duration::from_secs(10),
         }
@@ -155,7 +207,27 @@ impl Job {
     ///
     /// # Errors
     /// The run cannot begin, or cannot go on.
-    pub fn run(&self, listen: &mut dyn FnMut(&str) -> ControlFlow<()>) -> Result<Report, Error> {
+    pub fn run(&self, listen: Listener<'_>) -> Result<Report, Error> {
+        match self.supervise(None, listen)?.0 {
+            End::Report(report) => *report,
+            End::Standstill(..) => Err(Error::Failed("it has halted unasked".into())),
+        }
+    }
+
+    /// Like [`Job::run`], but halts at a moment. Returns `None` if the run has ended before.
+    ///
+    /// # Errors
+    /// The run cannot begin, or cannot go on.
+    pub fn run_until(&self, halt: &Halt, listen: Listener<'_>) -> Result<Option<Halted>, Error> {
+        match self.supervise(Some(halt), listen)? {
+            (End::Report(report), _) => report.map(|_| None),
+            (End::Standstill(standstill, digests), host) => {
+                Ok(Some(Halted { standstill, digests, host }))
+            }
+        }
+    }
+
+    fn supervise(&self, halt: Option<&Halt>, listen: Listener<'_>) -> Result<(End, Host), Error> {
         if !cfg!(all(target_os = "linux", target_arch = "x86_64", target_env = "gnu")) {
             return Err(Error::Unavailable(
                 "they need a build for x86_64-unknown-linux-gnu".into(),
@@ -166,32 +238,40 @@ impl Job {
         // Ctrl-C must reach only the caller, which ends the run in order.
         #[cfg(unix)]
         std::os::unix::process::CommandExt::process_group(&mut command, 0);
-        let mut host = command.spawn()?;
-        let end = self.follow(&mut host, listen);
-        let status = host.wait()?;
-        drop(std::fs::remove_dir_all(self.directory.join(OWN_FOLDER)));
-        end.map_err(|error| Error::Failed(format!("{error} ({status})")))?
+        let mut host = Host { process: command.spawn()?, directory: self.directory.clone() };
+        match self.follow(&mut host.process, halt, listen) {
+            Ok(end) => Ok((end, host)),
+            Err(error) => {
+                drop(host.process.stdout.take());
+                Err(Error::Failed(format!("{error} ({})", host.process.wait()?)))
+            }
+        }
     }
 
-    /// The supervisor ends as soon as its input is closed, which also happens if this process is killed.
     fn follow(
         &self,
         host: &mut Child,
-        listen: &mut dyn FnMut(&str) -> ControlFlow<()>,
-    ) -> io::Result<Result<Report, Error>> {
-        let pipes = host.stdin.take().zip(host.stdout.take());
-        let (mut input, output) = pipes.ok_or(io::ErrorKind::BrokenPipe)?;
-        writeln!(input, "{}", serde_json::to_string(self)?)?;
+        halt: Option<&Halt>,
+        listen: Listener<'_>,
+    ) -> io::Result<End> {
+        let pipes = host.stdin.as_mut().zip(host.stdout.as_mut());
+        let (input, output) = pipes.ok_or(io::ErrorKind::BrokenPipe)?;
+        writeln!(input, "{}", serde_json::to_string(&(self, halt))?)?;
         let mut digests = BTreeMap::new();
         for line in BufReader::new(output).lines() {
             match serde_json::from_str(&line?)? {
                 Event::Message(text) if listen(&text).is_continue() => {}
-                Event::Message(_) if self.is_disposable => {
+                Event::Message(_) if self.is_disposable || halt.is_some() => {
                     return Err(io::Error::other("it was stopped"));
                 }
                 Event::Message(_) => drop(writeln!(input)),
                 Event::Digest { second, digest } => drop(digests.insert(second, digest)),
-                Event::Ended(end) => return Ok(end.map(|report| Report { digests, ..report })),
+                Event::Halted(standstill) => return Ok(End::Standstill(standstill, digests)),
+                Event::Ended(end) => {
+                    return Ok(End::Report(Box::new(
+                        end.map(|report| Report { digests, ..report }),
+                    )));
+                }
             }
         }
         Err(io::Error::other("it ended without a report"))

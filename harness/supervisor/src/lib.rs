@@ -10,7 +10,7 @@
 //!
 //! # The modules, in reading order
 //!
-//! `job`, `order` and `liberty` are the interface. All others but the last are in `linux/`.
+//! `job`, `order`, `liberty` and `observations` are the interface. All others but the last are in `linux/`.
 //!
 //! | Module | Job |
 //! |---|---|
@@ -26,6 +26,7 @@
 //! | `places`, `file_uses`, `virtual_files` | Which files are on a node's disk, and which show other contents. |
 //! | `lifecycle`, `tracee`, `descriptors`, `procfs` | Processes under ptrace. |
 //! | `aiming` | Stops a node amid its work, so that a fault can fall there. |
+//! | `observing`, `halting` | Note when things happen, and halt a replay at such a moment for a debugger. |
 //! | `shortcuts` | Saves the stops of reads and writes that cannot block. |
 //! | `x86_64`, `traps`, `random_device` | Registers, the vDSO, and instructions such as `rdtsc` and `rdrand`. |
 //! | `raw` | All `unsafe` code. |
@@ -47,11 +48,15 @@ mod job;
 mod liberty;
 #[cfg(all(target_os = "linux", target_arch = "x86_64", target_env = "gnu"))]
 mod linux;
+mod observations;
 mod order;
 mod process_handle;
 
-pub use job::{DIRECTORY, Error, Job, Letter, MAILBOX, MAILBOX_FOLDER, Report, host_address};
+pub use job::{
+    DIRECTORY, Error, Halted, Job, Letter, MAILBOX, MAILBOX_FOLDER, Report, host_address,
+};
 pub use liberty::{Liberties, Liberty};
+pub use observations::{Activity, Halt, Observations, Standstill, StillProcess};
 pub use order::{CRASH_SIGNALS, CallKind, Crash, DiskError, Order, STOP};
 pub use process_handle::ProcessHandle;
 

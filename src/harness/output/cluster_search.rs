@@ -4,26 +4,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 use explanations::Anomaly;
-use recorder::seeded::{Liberty, Recipe};
-use recorder::with_host_names;
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 
+use super::finding::{Finding, SUITE};
 use super::record::{NOT_EXPLORED, UNREAD};
 use super::search_coverage::{AssertionCoverage, TestCoverage};
-use crate::shared::output::formatting::{
-    BAD, BOLD, and, counted, fact, paragraph, seconds, shell_word, thousands, width,
-};
+use crate::shared::output::formatting::{BAD, and, counted, fact, seconds, shell_word, thousands};
 use crate::shared::output::next_steps;
 use crate::shared::output::outcome::{Check, Outcome};
 use crate::shared::output::style::one_line;
 use crate::shared::runtime::error::Exit;
-use crate::traces::output::ValidationReport;
-
-/// The name of the suite in JUnit's XML.
-const SUITE: &str = "search";
-
-/// The name of the finding that a test has failed under faults.
-pub(crate) const TEST_FAILED: &str = "test-failed";
 
 /// Limit of the supervisor's remarks in a report, because each run can add others.
 const MOST_REMARKS: usize = 10;
@@ -36,103 +26,6 @@ const LEAST_WRITES: u64 = 20;
 
 /// It also needs so many successes in an average run.
 const SUCCESSES_OF_A_RUN: u64 = 10;
-
-/// A line of `faults.jsonl`.
-#[derive(Clone, Serialize, Deserialize)]
-pub(crate) struct RecordedFault {
-    #[serde(alias = "f")]
-    pub(crate) fault: String,
-    #[serde(alias = "value")]
-    pub(crate) nodes: String,
-    #[serde(alias = "invoke")]
-    pub(crate) from_ns: u64,
-    #[serde(alias = "return")]
-    pub(crate) to_ns: u64,
-    #[serde(default)]
-    pub(crate) note: String,
-}
-
-/// A line of a node's log, with its number from 1.
-#[derive(Serialize)]
-pub(crate) struct LogLine {
-    pub(crate) node: String,
-    pub(crate) line: usize,
-    pub text: String,
-}
-
-/// A kind of fault without which a finding has not shown.
-#[derive(Clone, Serialize)]
-pub(crate) struct Need {
-    pub(crate) fault: String,
-    /// The number of nodes that it has hit at once.
-    pub(crate) nodes: usize,
-    /// The number of all nodes.
-    pub(crate) of: usize,
-    /// The value of `--without` that leaves it out, unless the faults are fixed.
-    pub(crate) without: Option<String>,
-}
-
-impl Need {
-    fn text(&self) -> String {
-        let on = match (self.nodes, self.of) {
-            (1, _) => "one node".to_owned(),
-            (nodes, of) if nodes == of => "all nodes at once".to_owned(),
-            (nodes, of) => format!("{nodes} of {of} nodes"),
-        };
-        format!("{} on {on}", self.fault)
-    }
-}
-
-/// How a finding was found and shrunk.
-#[derive(Clone, Default, Serialize)]
-pub(crate) struct Origin {
-    pub(crate) run: u64,
-    /// Of all runs up to that one.
-    pub(crate) processor_seconds: f64,
-    pub(crate) runs_with_it: u64,
-    pub(crate) faults_at_first: usize,
-    pub(crate) operations_at_first: u64,
-    /// `None` if the search was stopped before the run was repeated.
-    pub(crate) repeats: Option<bool>,
-    pub(crate) shrinking_runs: u64,
-    /// Why shrinking has not tried all smaller runs.
-    pub(crate) shrinking_cut_short: Option<&'static str>,
-    /// `None` if shrinking has not got far enough to tell.
-    pub(crate) needs: Option<Vec<Need>>,
-    /// Those of the machines without which it has not shown; `None` likewise.
-    pub(crate) liberties: Option<Vec<Liberty>>,
-}
-
-/// A distinct failure that a search has found, with the smallest run that shows it.
-#[derive(Default, Serialize)]
-pub(crate) struct Finding {
-    pub(crate) name: String,
-    pub(crate) summary: String,
-    pub(crate) at_ns: Option<u64>,
-    /// What an assertion says about its failure, in JSON.
-    pub(crate) details: Option<String>,
-    /// The last lines of a test that has failed.
-    pub(crate) output: Vec<String>,
-    /// The host name of each node, if they come from a Procfile.
-    pub(crate) hosts: Vec<String>,
-    /// The other symptoms of its run.
-    pub(crate) also: Vec<String>,
-    #[serde(flatten)]
-    pub(crate) origin: Origin,
-    pub(crate) setup: String,
-    pub(crate) operations: u64,
-    pub(crate) faults: Vec<RecordedFault>,
-    pub(crate) logs: Vec<LogLine>,
-    pub(crate) directory: PathBuf,
-    pub page: PathBuf,
-    pub(crate) replay: String,
-    /// `None` if a node has aborted before there was any history.
-    pub(crate) validation: Option<ValidationReport>,
-    #[serde(skip)]
-    pub(crate) history: Outcome,
-    #[serde(skip)]
-    pub(crate) recipe: Option<Recipe>,
-}
 
 /// The result of a search, from which its text, JSON, JUnit XML and page are made.
 #[derive(Default, Serialize)]
@@ -164,6 +57,8 @@ pub(crate) struct SearchReport {
     pub(crate) virtual_seconds: f64,
     pub(crate) processor_seconds: f64,
     pub(crate) findings: Vec<Finding>,
+    /// The page that leads to all findings, if there are several.
+    pub(crate) page: Option<PathBuf>,
     #[serde(skip)]
     pub(crate) possible_faults: Vec<&'static str>,
     #[serde(skip)]
@@ -188,159 +83,6 @@ pub(crate) struct Unread {
     pub(crate) runs: u64,
     /// The first such node, with its error.
     pub(crate) first: String,
-}
-
-impl Finding {
-    /// An abort in a run that does not repeat may be due to this machine, for example to a lack of memory.
-    fn is_certain(&self) -> bool {
-        self.origin.repeats != Some(false) || self.history.exit() == Exit::Violated
-    }
-
-    fn check(&self) -> Check {
-        let verdict = if self.is_certain() { Exit::Violated } else { Exit::Inconclusive };
-        Check {
-            summary: one_line(&self.summary),
-            names_subject: true,
-            evidence: self.details(),
-            ..Check::new(SUITE, "finding", &self.name, Some(verdict))
-        }
-    }
-
-    /// Returns the outcome for its own page.
-    pub(crate) fn outcome(&self) -> Outcome {
-        let mut outcome = self.history.clone();
-        let class = self.name.strip_prefix("not-").unwrap_or(&self.name);
-        let is_shown =
-            |check: &Check| check.class == class && check.verdict == Some(Exit::Violated);
-        if !outcome.checks.iter().any(is_shown) {
-            outcome.lead_with(self.check());
-        }
-        outcome
-    }
-
-    fn facts(&self) -> String {
-        let Origin { run, runs_with_it, faults_at_first, operations_at_first, .. } = self.origin;
-        let size = |faults: usize, operations| match (counted(faults as u64, "fault"), operations) {
-            (faults, 0) => faults,
-            (faults, _) => format!("{faults} and {}", counted(operations, "operation")),
-        };
-        let shrunk = match self.origin.repeats {
-            Some(true) if faults_at_first == 0 && operations_at_first == self.operations => {
-                String::new()
-            }
-            Some(true) => format!(
-                "from {} to {}, in {}{}",
-                size(faults_at_first, operations_at_first),
-                size(self.faults.len(), self.operations),
-                counted(self.origin.shrinking_runs, "run"),
-                String::from_iter(
-                    self.origin.shrinking_cut_short.map(|why| format!("; cut short: {why}"))
-                ),
-            ),
-            Some(false) => {
-                "no, because the run was different a second time; `replay` shows where".to_owned()
-            }
-            None => "no, because the search was stopped".to_owned(),
-        };
-        let when =
-            self.at_ns.map(|at| format!(" (at {})", seconds(at as f64 / 1e9))).unwrap_or_default();
-        let more =
-            (runs_with_it > 1).then(|| format!(", and in {} more", thousands(runs_with_it - 1)));
-        fact("what", &(one_line(&self.summary) + &when))
-            + &fact("details", &one_line(self.details.as_deref().unwrap_or_default()))
-            + &fact("needs", &self.needs())
-            + &self.liberties()
-            + &fact("with it", &self.also.join(", "))
-            + &fact("found", &format!("in run {run}{}", more.unwrap_or_default()))
-            + &fact("shrunk", &shrunk)
-            + &fact("setup", &self.setup)
-            + &fact("nodes", &self.legend())
-            + &fact("note", self.caveat())
-    }
-
-    fn legend(&self) -> String {
-        let named = |(node, host)| format!("{} is {host}", recorder::Plan::node_name(node));
-        Vec::from_iter(self.hosts.iter().enumerate().map(named)).join(", ")
-    }
-
-    fn caveat(&self) -> &'static str {
-        match self.name == TEST_FAILED && !self.faults.is_empty() {
-            true => {
-                "this need not be the server's fault, because many tests give up when a node is down. With --skip \
-                 test-failed, only assertions, histories and the final test decide"
-            }
-            false => "",
-        }
-    }
-
-    fn needs(&self) -> String {
-        match self.origin.needs.as_deref() {
-            None => "not known, because shrinking has not finished".to_owned(),
-            Some([]) => "no fault".to_owned(),
-            Some(needs) => Vec::from_iter(needs.iter().map(Need::text)).join(", and "),
-        }
-    }
-
-    /// Lets the reader judge whether their machines can show the finding.
-    fn liberties(&self) -> String {
-        let line = |one: &Liberty| format!("{}: {} ({})", one.name(), one.effect(), one.taken_by());
-        match self.origin.liberties.as_deref() {
-            Some([]) if self.faults.is_empty() => String::new(),
-            Some([]) => {
-                fact("liberty", "none; it does not depend on the file system or the network")
-            }
-            all => all.into_iter().flatten().map(|one| fact("liberty", &line(one))).collect(),
-        }
-    }
-
-    /// Says how to search a server that does not promise to survive one of the faults or liberties.
-    fn how_to_leave_out(&self) -> String {
-        let advice = self.origin.needs.iter().flatten().filter_map(|need| {
-            let title =
-                format!("If your server does not promise to survive {}, search with", need.text());
-            Some(next_steps::commands(&title, &[format!("--without {}", need.without.as_ref()?)]))
-        });
-        let names = Vec::from_iter(self.origin.liberties.iter().flatten().map(|one| one.name()));
-        let kinder = (!names.is_empty()).then(|| {
-            let options = Vec::from_iter(names.iter().map(|name| format!("--without {name}")));
-            next_steps::commands(
-                "If your machines never take such a liberty, search with",
-                &options,
-            )
-        });
-        advice.chain(kinder).collect()
-    }
-
-    fn details(&self) -> String {
-        let section = |title: &str, lines: String| match lines.is_empty() {
-            true => lines,
-            false => format!("\n  {BOLD}{title}{BOLD:#}\n{lines}"),
-        };
-        let fault = |RecordedFault { fault, nodes, from_ns, to_ns, note }: &RecordedFault| {
-            let length = seconds(to_ns.saturating_sub(*from_ns) as f64 / 1e9);
-            let nodes = with_host_names(nodes, &self.hosts);
-            let text = format!("{fault} {nodes} for {length}: {}", one_line(note));
-            paragraph(
-                &format!("  {:7.2} s  ", *from_ns as f64 / 1e9),
-                text.trim_end_matches(": "),
-                width(),
-            )
-        };
-        let log = |LogLine { node, line, text }: &LogLine| {
-            format!("    {node}/log:{line:<4} {:.200}\n", one_line(text))
-        };
-        let output = |line: &String| format!("    {:.200}\n", one_line(line));
-        let history =
-            (self.history.exit() == Exit::Violated).then(|| format!("\n{}", self.history.text()));
-        self.facts()
-            + &section("Faults", self.faults.iter().map(fault).collect())
-            + &section("Last output of the test", self.output.iter().map(output).collect())
-            + &section("Logs at that time", self.logs.iter().map(log).collect())
-            + &history.unwrap_or_default()
-            + &next_steps::page(&self.page)
-            + &next_steps::commands("To run it again", std::slice::from_ref(&self.replay))
-            + &self.how_to_leave_out()
-    }
 }
 
 impl SearchReport {
@@ -489,6 +231,10 @@ impl SearchReport {
             );
             outcome.checks.push(finding.check());
         }
+        let index = self.page.iter().map(|path| path.display().to_string());
+        outcome.details.extend(
+            index.map(|path| next_steps::commands("One page leads to all findings", &[path])),
+        );
         let also = self.findings.iter().flat_map(|finding| &finding.also);
         let known = BTreeSet::from_iter(self.skipped.keys().chain(&names).chain(also).cloned());
         let skip = format!("--skip {}", shell_word(&Vec::from_iter(known).join(",")));

@@ -4,6 +4,8 @@
 pub(crate) mod cluster_search;
 pub(crate) mod drive;
 #[cfg(feature = "record")]
+pub(crate) mod finding;
+#[cfg(feature = "record")]
 pub(crate) mod record;
 #[cfg(feature = "record")]
 pub(crate) mod search_coverage;

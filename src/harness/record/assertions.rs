@@ -1,6 +1,6 @@
 //! Reads the assertions that nodes and tests have reported through the open SDKs of Antithesis.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use recorder::Plan;
@@ -41,6 +41,18 @@ struct Assertion {
     details: Value,
 }
 
+/// The first time that an assertion was reached at a node, or was broken there.
+#[derive(Clone)]
+pub(super) struct Milestone {
+    /// `None` for the test.
+    pub(super) node: Option<usize>,
+    pub(super) at_ns: i64,
+    /// The number of its line in [`SDK_OUTPUT`].
+    pub(super) line: usize,
+    pub(super) is_broken: bool,
+    pub(super) text: String,
+}
+
 /// What the assertions of one run have shown.
 #[derive(Default)]
 pub(super) struct Assertions {
@@ -48,6 +60,9 @@ pub(super) struct Assertions {
     pub(super) broken: Vec<Symptom>,
     /// Those that have to be reached, by their messages.
     pub(super) observed: BTreeMap<String, Observed>,
+    pub(super) milestones: Vec<Milestone>,
+    /// The node, the name and `is_broken` of each of these.
+    met: BTreeSet<(Option<usize>, String, bool)>,
     /// Whether a node has evaluated any that can be broken.
     pub(super) has_checked_a_node: bool,
     /// The last time at which the test has done so.
@@ -60,7 +75,7 @@ impl Assertions {
     pub(super) fn read(directory: &Path) -> Assertions {
         let mut all = Assertions::default();
         for (number, text) in (1..).zip(lines(&directory.join(SDK_OUTPUT))) {
-            if let Err(why) = all.add(&text) {
+            if let Err(why) = all.add(number, &text) {
                 let what = format!("the assertion in {SDK_OUTPUT}:{number} cannot be read: {why}");
                 all.unreadable.get_or_insert(what);
             }
@@ -68,7 +83,7 @@ impl Assertions {
         all
     }
 
-    fn add(&mut self, text: &str) -> Result<(), serde_json::Error> {
+    fn add(&mut self, number: usize, text: &str) -> Result<(), serde_json::Error> {
         let line: SdkLine = serde_json::from_str(text)?;
         let message: Message = serde_json::from_str(&line.text)?;
         let Some(assertion) =
@@ -91,8 +106,17 @@ impl Assertions {
             Some(_) => self.has_checked_a_node = true,
             None => self.last_check_of_test = Some(line.at_ns.max(0).cast_unsigned()),
         }
-        if is_broken && self.broken.iter().all(|known| known.name != name) {
-            self.broken.push(assertion.symptom(kind, &line));
+        if is_reached && self.met.insert((line.node, name.clone(), is_broken)) {
+            let place = Some((SDK_OUTPUT.to_owned(), number));
+            let symptom = is_broken.then(|| Symptom { place, ..assertion.symptom(kind, &line) });
+            let text = match &symptom {
+                Some(symptom) => symptom.summary.clone(),
+                None => format!("the assertion `{name}` holds for the first time"),
+            };
+            let SdkLine { node, at_ns, .. } = line;
+            self.milestones.push(Milestone { node, at_ns, line: number, is_broken, text });
+            let is_new = self.broken.iter().all(|known| known.name != name);
+            self.broken.extend(symptom.filter(|_| is_new));
         }
         self.observed.entry(name).or_insert(Observed { kind, is_reached }).is_reached |= is_reached;
         Ok(())

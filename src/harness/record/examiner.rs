@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use linearize::Attention;
-use recorder::seeded::{Recipe, SeededRun};
+use recorder::seeded::{Recipe, SeededRun, Timeline};
 use recorder::{Progress, Recorded, TestResult};
 use tempfile::TempDir;
 
@@ -15,7 +15,7 @@ use super::node_symptoms::{Nodes, RunMode};
 use super::runner::{Run, Runner};
 use super::symptoms::{self, Symptom};
 use crate::harness::args::RecordArgs;
-use crate::harness::output::cluster_search::RecordedFault;
+use crate::harness::output::finding::RecordedFault;
 use crate::shared::args::Format;
 use crate::shared::output::formatting::shell_word;
 use crate::shared::runtime::command_context::Context;
@@ -159,17 +159,12 @@ impl Examiner<'_> {
             Err(error) => return Err((error.into(), folder)),
         };
         let directory = folder.path().to_owned();
-        let diagnosis = self.check(&directory, &recipe, &seeded.log_sizes);
+        let diagnosis = self.check(&directory, &recipe);
         Ok(Examined { recipe, directory, _folder: folder, progress, recorded, seeded, diagnosis })
     }
 
-    /// Checks the recording of a recipe. `log_sizes` has times, each with the length of each log.
-    pub(super) fn check(
-        &self,
-        directory: &Path,
-        recipe: &Recipe,
-        log_sizes: &[recorder::seeded::LogSizes],
-    ) -> Diagnosis {
+    /// Checks the recording of a recipe.
+    pub(super) fn check(&self, directory: &Path, recipe: &Recipe) -> Diagnosis {
         let judged = self.runner.without_bar(|| self.check_history(directory, recipe));
         let HistoryVerdict { mut symptoms, mut why_inconclusive, operations } = judged
             .unwrap_or_else(|failure| HistoryVerdict {
@@ -177,7 +172,7 @@ impl Examiner<'_> {
                 ..HistoryVerdict::default()
             });
         let mode = if recipe.is_of_search() { RunMode::Search } else { RunMode::Deterministic };
-        let (nodes, wanted) = (Nodes::read(directory, mode, log_sizes), &self.args.findings);
+        let (nodes, wanted) = (Nodes::read(directory, mode), &self.args.findings);
         let (has_broken_disk, test) = (nodes.has_broken_disk(), nodes.test().cloned());
         let has_to_serve = mode == RunMode::Search && !nodes.has_abort() && !has_broken_disk;
         if let Some(why) = nodes.why_none_was_read().filter(|_| has_to_serve) {
@@ -212,7 +207,12 @@ impl Examiner<'_> {
         let mut symptoms = symptoms::of_history(&outcome, &report, judged);
         if recipe.test.is_some() {
             // A test has chosen its own clock.
-            symptoms.iter_mut().for_each(|symptom| symptom.at = None);
+            let timeline = if symptoms.is_empty() { None } else { Timeline::read(directory)? };
+            let in_run = |at: i64| Some(at - timeline.as_ref()?.zero_of_clock(at, at)?);
+            for symptom in &mut symptoms {
+                let at = symptom.at.map(u64::cast_signed).and_then(in_run);
+                symptom.at = at.map(|at| at.max(0).cast_unsigned());
+            }
         }
         let mut checks = outcome.checks.iter();
         let open =

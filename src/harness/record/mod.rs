@@ -4,6 +4,7 @@ mod assertions;
 mod credentials;
 pub(crate) mod demonstration_runs;
 mod examiner;
+mod findings;
 mod node_logs;
 mod node_symptoms;
 mod own_commands;
@@ -11,6 +12,7 @@ mod plan;
 mod progress;
 pub(crate) mod replay;
 mod report;
+mod run_view;
 mod runner;
 mod search;
 mod symptoms;
@@ -26,6 +28,7 @@ use recorder::{Program, Progress, System};
 
 use self::node_symptoms::{Nodes, RunMode};
 use self::report::{CheckedRecording, RecordReport};
+use self::run_view::RunFiles;
 use crate::harness::args::{FindingArgs, RecordArgs, all_systems};
 use crate::harness::output::record::{CostReport, SCHEMA};
 use crate::shared::output;
@@ -104,9 +107,9 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
     }
     let mut teller = teller?;
     let progress = progress_until_ctrl_c(Arc::clone(&judging.attention))?;
-    let run: Box<dyn FnOnce() -> _> = if args.deterministic {
-        let (recipe, directory, progress) =
-            (plan::recipe(system, &plan, args)?, &directory, &progress);
+    let recipe = args.deterministic.then(|| plan::recipe(system, &plan, args)).transpose()?;
+    let run: Box<dyn FnOnce() -> _> = if let Some(recipe) = &recipe {
+        let (directory, progress) = (&directory, &progress);
         recipe.prepare(system, directory)?;
         Box::new(move || recipe.record(directory, progress).map(|(all, run)| (all, Some(run))))
     } else {
@@ -119,7 +122,12 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
     if args.validate && recorded.is_interrupted && recorded.counts.operations == 0 {
         return Err(Failure::new(Kind::Stopped, "interrupted before any operation was recorded"));
     }
-    let was_interrupted = recorded.is_interrupted;
+    let (was_interrupted, version) = (recorded.is_interrupted, &recorded.cluster.version.clone());
+    let files = recipe.as_ref().map(|recipe| {
+        let replay = findings::replay_command(context, &directory, recipe);
+        RunFiles { directory: &directory, recipe, version, replay }
+    });
+    let seeded = seeded.zip(files.as_ref().map(|files| files.replay.clone()));
     let report = RecordReport::new(system, &plan, &progress, recorded, seeded);
     if !args.output.format.is_json() {
         output::print(&report.text(&context.program(), args.validate))?;
@@ -136,11 +144,15 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
     let validation = validate::validate(&judging)?;
     validate::write_witness(&judging, &validation, &mut teller);
     let (mut outcome, of_history) = validation.report();
-    let nodes = Nodes::read(&directory, mode, &[]);
+    let nodes = Nodes::read(&directory, mode);
     let mut symptoms = nodes.symptoms(&args.findings.alarm);
     symptoms.retain(|symptom| !symptom.is_among(&args.findings.skipped()));
     symptoms::add_to(&mut outcome, &symptoms, nodes.not_checked());
-    let page = || Ok(validate::page(&judging, &validation, true));
+    let page = || {
+        let page = validate::page(&judging, &validation, true);
+        let run = files.as_ref().map(|files| files.view(None, page.history.as_ref()));
+        Ok(explorer::Page { run: run.transpose()?.flatten(), ..page })
+    };
     let validated = Validated { outcome, report: of_history, page: &page };
     Ok(teller.tell(&CheckedRecording { recording: &report, validated, symptoms: &symptoms }))
 }

@@ -7,10 +7,10 @@ use recorder::{ABORT, DIED_OF, Fault, FinalReads, Plan, TestResult};
 use serde::Deserialize;
 
 use super::assertions::Assertions;
-use super::node_logs::{ExitMessage, NodeLogs};
+use super::node_logs::{ExitMessage, NodeLogs, log_of};
 use super::symptoms::{ALARM, Symptom, distinct, lines};
 use super::test_symptoms;
-use crate::harness::output::cluster_search::RecordedFault;
+use crate::harness::output::finding::RecordedFault;
 
 /// Number of a message's words that its name has.
 const WORDS_IN_NAME: usize = 6;
@@ -62,19 +62,14 @@ pub(super) struct Nodes<'a> {
 }
 
 impl<'a> Nodes<'a> {
-    /// `log_sizes` has times, each with the length of each log.
-    pub(super) fn read(
-        directory: &'a Path,
-        mode: RunMode,
-        log_sizes: &'a [recorder::seeded::LogSizes],
-    ) -> Nodes<'a> {
+    pub(super) fn read(directory: &'a Path, mode: RunMode) -> Nodes<'a> {
         let text = std::fs::read(directory.join(recorder::RUN)).unwrap_or_default();
         let faults = lines(&directory.join(recorder::FAULTS));
         let mut faults: Vec<RecordedFault> =
             faults.flat_map(|line| serde_json::from_str(&line)).collect();
         faults.sort_by_key(|fault| fault.from_ns);
         Nodes {
-            logs: NodeLogs { directory, sizes: log_sizes },
+            logs: NodeLogs::new(directory),
             mode,
             description: serde_json::from_slice(&text).unwrap_or_default(),
             faults,
@@ -138,7 +133,7 @@ impl<'a> Nodes<'a> {
         let how = fault.note.split(';').next().unwrap_or_default();
         let signal = how.split_once(DIED_OF).map(|(_, signal)| signal);
         // After a signal, an ordinary last line has nothing to do with it.
-        let last = self.logs.last_lines(node, fault.from_ns);
+        let last = self.logs.last_lines(node, fault.from_ns.cast_signed());
         let last = last.filter(|last| last.names_cause || signal.is_none());
         let is_crash = signal.is_some() || last.as_ref().is_some_and(|last| last.names_cause);
         let words = last.as_ref().map(|last| {
@@ -152,7 +147,7 @@ impl<'a> Nodes<'a> {
         let name = name_of(ABORT, words.as_deref().or(signal).unwrap_or("it logged nothing"));
         Symptom {
             at: Some(fault.from_ns),
-            line: last.map(|ExitMessage { line, .. }| (node, line)),
+            place: last.map(|ExitMessage { line, .. }| (log_of(node), line)),
             // A helper is no part of the system, but may have checked it.
             is_certain: is_crash || self.mode != RunMode::RealTime && node < self.description.nodes,
             ..Symptom::new(&name, summary)
@@ -164,21 +159,24 @@ impl<'a> Nodes<'a> {
         let mut all: Vec<Symptom> = Vec::new();
         let (nodes, are_expected) =
             (0..self.description.node_commands.len(), self.has_broken_disk());
-        for (node, (at, line)) in
-            nodes.flat_map(|node| self.logs.lines(node).map(move |line| (node, line)))
-        {
-            let known = conformance::alarm_in(&line.text)
+        let lines_of = |node| self.logs.lines_of(&log_of(node)).map(move |line| (node, line));
+        for (node, (number, line)) in nodes.flat_map(lines_of) {
+            let known = conformance::alarm_in(&line)
                 .filter(|_| !are_expected)
                 .map(|(problem, words)| (format!("{ALARM}-{problem}"), format!("reports {words}")));
-            let own = texts.iter().filter(|text| line.text.contains(*text)).map(|text| {
+            let own = texts.iter().filter(|text| line.contains(*text)).map(|text| {
                 let shown =
-                    base::terminal::without_middle(&line.text, KEPT_AT_EACH_END, KEPT_AT_EACH_END);
+                    base::terminal::without_middle(&line, KEPT_AT_EACH_END, KEPT_AT_EACH_END);
                 (name_of(ALARM, text), format!("logs `{shown}`"))
             });
             for (name, what) in own.chain(known) {
                 if all.iter().all(|known| known.name != name) {
-                    let symptom = Symptom::new(&name, format!("{} {what}", line.node));
-                    all.push(Symptom { at, line: Some((node, line.line)), ..symptom });
+                    let written = self.logs.timed(node, (number, line.clone()));
+                    all.push(Symptom {
+                        at: written.at_ns.map(|at| at.max(0).cast_unsigned()),
+                        place: Some((log_of(node), number)),
+                        ..Symptom::new(&name, format!("{} {what}", written.node))
+                    });
                 }
             }
         }

@@ -77,17 +77,17 @@ struct Deterministic {
     not_explored: [&'static str; 2],
     remarks: BTreeSet<String>,
     #[serde(skip)]
-    needs_trust: bool,
+    replay: String,
 }
 
 impl RecordReport {
-    /// Returns the report of a recording that has not been checked.
+    /// Returns the report of a recording that has not been checked. A `seeded` one comes with the command that repeats it.
     pub(super) fn new(
         system: &dyn System,
         plan: &Plan,
         progress: &Progress,
         recorded: Recorded,
-        seeded: Option<SeededRun>,
+        seeded: Option<(SeededRun, String)>,
     ) -> RecordReport {
         let Recorded { directory, cluster, counts, .. } = recorded;
         let refusals = progress.refusals();
@@ -119,8 +119,8 @@ impl RecordReport {
             most_common_error: refusals.map(|refusals| refusals.error),
             has_virtual_time: system.is_embedded() || seeded.is_some(),
             protocol: system.protocol().filter(|_| plan.endpoints.is_empty()),
-            deterministic: seeded.map(|run| Deterministic {
-                needs_trust: run.needs_trust(system),
+            deterministic: seeded.map(|(run, replay)| Deterministic {
+                replay,
                 virtual_seconds: run.virtual_seconds,
                 processor_seconds: run.processor_seconds,
                 not_explored: NOT_EXPLORED,
@@ -155,7 +155,7 @@ impl RecordReport {
         let ended = if self.interrupted { ", interrupted" } else { "" };
         let mut text =
             format!("{BOLD}{}: {operations} recorded in {place}{ended}{BOLD:#}\n\n", self.system);
-        for (name, fact) in self.facts(program, is_validated) {
+        for (name, fact) in self.facts(is_validated) {
             text += &paragraph(&format!("  {name:11} "), &fact, width());
         }
         if is_validated {
@@ -171,7 +171,7 @@ impl RecordReport {
     }
 
     /// Returns the lines below the headline, each with its name.
-    fn facts(&self, program: &str, is_validated: bool) -> Vec<(&'static str, String)> {
+    fn facts(&self, is_validated: bool) -> Vec<(&'static str, String)> {
         let RecordReport { version, clients, object, reads, .. } = self;
         let bug = self.bug.map(|bug| format!(", with the bug `{bug}`")).unwrap_or_default();
         let sessions = self.sessions.name();
@@ -195,9 +195,7 @@ impl RecordReport {
         if let Some(run) = &self.deterministic {
             facts.push(("unexplored", run.not_explored.join(", and ")));
             facts.extend(run.remarks.iter().map(|remark| ("remark", remark.clone())));
-            let trust = if run.needs_trust { " --trust" } else { "" };
-            let replay = format!("{program} replay {}{trust}", shell_word(&place));
-            facts.extend((!self.interrupted).then_some(("repeat it", replay)));
+            facts.extend((!self.interrupted).then(|| ("repeat it", run.replay.clone())));
         }
         if let (Some(prefix), Some(why)) = (&self.prefix, &self.left_behind) {
             let what = format!("the keys that begin with {prefix}/ could not be deleted: {why}");

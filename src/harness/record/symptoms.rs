@@ -26,9 +26,9 @@ pub(super) struct Symptom {
     /// The time of the history by which it has shown, if that is known.
     #[serde(rename = "at_ns")]
     pub(super) at: Option<u64>,
-    /// The node and the line of its log that show it.
+    /// The file of the recording, and the line of it, that show it.
     #[serde(skip)]
-    pub(super) line: Option<(usize, usize)>,
+    pub(super) place: Option<(String, usize)>,
     /// False if a correct system can show it, too.
     #[serde(rename = "certain")]
     pub(super) is_certain: bool,
@@ -43,7 +43,7 @@ pub(super) struct Symptom {
 impl Symptom {
     pub(super) fn new(name: &str, summary: String) -> Symptom {
         let (name, output) = (name.to_owned(), Vec::new());
-        Symptom { name, summary, at: None, line: None, is_certain: true, details: None, output }
+        Symptom { name, summary, at: None, place: None, is_certain: true, details: None, output }
     }
 
     /// Whether a value of `--skip` means this symptom.
@@ -83,12 +83,12 @@ pub(super) fn of_history(
         let at = operations
             .into_iter()
             .flatten()
-            .filter_map(|one| time_of(one.file.as_ref()?, one.line))
+            .filter_map(|one| time_of(Path::new(one.file.as_ref()?), one.line))
             .max();
         Symptom { at, ..Symptom::new(&format!("not-{class}"), verdict.to_owned()) }
     }));
     all.extend(broken.iter().map(|one| Symptom {
-        at: one.rows.iter().filter_map(|row| time_of(&row.file, row.line)).max(),
+        at: one.rows.iter().filter_map(|row| time_of(Path::new(&row.file), row.line)).max(),
         ..Symptom::new(one.breaks, format!("breaks {}", one.breaks))
     }));
     // Later violations tend to follow from the first. But a stale read may be harmless, and a loss never is.
@@ -105,7 +105,10 @@ fn named(judged: &dyn Judged) -> (Vec<Symptom>, Option<&'static str>) {
     let (history, violations) = (judged.history(), judged.named_violations());
     let level = violations.iter().any(|one| one.is_main).then(|| judged.verdict().level);
     let time = |place: &u32| {
-        time_of(history.file_of(*place as usize)?, history.operations[*place as usize].line)
+        time_of(
+            Path::new(history.file_of(*place as usize)?),
+            history.operations[*place as usize].line,
+        )
     };
     let symptoms =
         violations.into_iter().map(|NamedViolation { name, sentence, operations, .. }| {
@@ -121,19 +124,20 @@ pub(super) fn distinct(symptoms: impl IntoIterator<Item = Symptom>) -> Vec<Sympt
     symptoms.into_iter().filter(|symptom| names.insert(symptom.name.clone())).collect()
 }
 
-/// The times in a line of a recording: an operation has the first, and a notification the second.
+/// The times in a line of a recording: an operation has the first two, and a notification the last.
 #[derive(Deserialize)]
 struct Times {
     #[serde(rename = "return")]
     end: Option<u64>,
+    invoke: Option<u64>,
     at: Option<u64>,
 }
 
-/// Returns the time of the operation or the notification in a line of a file, on the clock of the recorder.
-fn time_of(file: &str, line: u32) -> Option<u64> {
-    let text = lines(Path::new(file)).nth(line.checked_sub(1)? as usize)?;
-    let Times { end, at } = serde_json::from_str(&text).ok()?;
-    end.or(at)
+/// Returns the time of the operation or the notification in a line of a file, on the clock of that file.
+pub(super) fn time_of(file: &Path, line: u32) -> Option<u64> {
+    let text = lines(file).nth(line.checked_sub(1)? as usize)?;
+    let Times { end, invoke, at } = serde_json::from_str(&text).ok()?;
+    end.or(at).or(invoke)
 }
 
 /// Adds the symptoms of nodes to the outcome of their history. `gap` says what could not be seen.

@@ -5,7 +5,7 @@ use std::path::Path;
 use recorder::{TestFailure, TestResult};
 
 use super::symptoms::Symptom;
-use crate::harness::output::cluster_search::TEST_FAILED;
+use crate::harness::output::finding::TEST_FAILED;
 use crate::shared::runtime::error::{Failure, Kind};
 
 /// Returns the first symptom of each kind that the test shows.

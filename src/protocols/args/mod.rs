@@ -2,6 +2,7 @@
 
 mod list;
 mod liveness;
+mod replay;
 mod scale;
 mod simulate;
 
@@ -17,6 +18,9 @@ use crate::shared::args::{
 
 pub(crate) use list::ListArgs;
 pub(crate) use liveness::{FromArg, LivenessArgs};
+#[cfg(feature = "record")]
+pub(crate) use replay::RecordingArgs;
+pub(crate) use replay::ReplayArgs;
 pub(crate) use scale::ScaleArgs;
 pub(crate) use simulate::SimulateArgs;
 
@@ -145,32 +149,4 @@ pub(crate) struct MeasureArgs {
     pub(crate) reports: ReportArgs,
     #[command(flatten)]
     pub(crate) output: OutputArg,
-}
-
-/// The arguments of `replay`.
-#[derive(Debug, Args)]
-pub(crate) struct ReplayArgs {
-    /// A file that `check --save` or `drive --save` wrote, or the JSON report of one of these commands; `-` for
-    /// standard input. Or a directory that `record --deterministic` wrote
-    pub(crate) file: PathBuf,
-    /// The design in Python, if the counterexample is of one
-    #[arg(conflicts_with_all = ["command", "export", "transcript"])]
-    pub(crate) design: Option<String>,
-    /// Run the commands and use the settings that a deterministic recording has saved
-    #[cfg(feature = "record")]
-    #[arg(long)]
-    pub(crate) trust: bool,
-    #[command(flatten)]
-    pub(crate) time: TimeArg,
-    /// Write the steps to this file as they were executed now
-    #[arg(long, value_name = "FILE")]
-    pub(crate) save: Option<PathBuf>,
-    #[command(flatten)]
-    pub(crate) reports: ReportArgs,
-    #[command(flatten)]
-    pub(crate) output: OutputArg,
-    #[command(flatten, next_help_heading = "For a file of `drive`, or of `check -- COMMAND`")]
-    pub(crate) adapter: AdapterArgs,
-    #[command(flatten)]
-    pub(crate) kit: KitArg,
 }

@@ -21,6 +21,17 @@ const IGNORED_AFTER_FIRST: Duration = Duration::from_millis(100);
 
 static IS_REQUESTED: AtomicBool = AtomicBool::new(false);
 
+static IS_IGNORED: AtomicBool = AtomicBool::new(false);
+
+/// Ignores Ctrl-C during some work, in which it is meant for another program in the same terminal.
+#[cfg(feature = "record")]
+pub(crate) fn ignoring<T>(work: impl FnOnce() -> T) -> T {
+    IS_IGNORED.store(true, Ordering::SeqCst);
+    let result = work();
+    IS_IGNORED.store(false, Ordering::SeqCst);
+    result
+}
+
 /// Whether the first Ctrl-C has come.
 pub fn is_requested() -> bool {
     IS_REQUESTED.load(Ordering::SeqCst)
@@ -87,6 +98,7 @@ pub(crate) fn on_first_ctrl_c(first: impl Fn() + Send + 'static) -> Result<(), F
     keep_ignoring_sighup();
     let mut since: Option<Instant> = None;
     let handler = move || match since {
+        _ if IS_IGNORED.load(Ordering::SeqCst) => {}
         Some(since) if since.elapsed() < IGNORED_AFTER_FIRST => {}
         Some(_) => exit(EXIT_CODE),
         None => {

@@ -62,6 +62,11 @@ pub(super) fn check(
             judged.remarks.losses =
                 plan.stop()().is_none().then(|| workloads::losses(plan, &judged)).flatten();
             reasoning::explain(plan, &mut judged, took, is_in_full);
+            if files.logs_clock().is_some() && judged.judgement.answer.is_explained() == Some(false)
+            {
+                // Our own recorder knows what its answers mean.
+                judged.remarks.depends_on.clear();
+            }
             plan.model.iter().try_for_each(|model| model.check())?;
             (survey, judged)
         }

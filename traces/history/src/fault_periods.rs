@@ -4,6 +4,9 @@ use base::sort::SharedSort;
 
 use crate::{Clock, Fault, History};
 
+/// Nanoseconds within which a test makes its first call. A clock that shows more by then counts from a boot, or from 1970.
+const LATEST_BEGINNING: u64 = 60_000_000_000;
+
 /// A fault that lasted for some time.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct FaultPeriod<'a> {
@@ -152,15 +155,15 @@ fn grudge(detail: &str) -> Vec<(&str, Vec<&str>)> {
 
 impl History {
     /// Returns the time that counts as the beginning of the history, to which times in reports are relative.
-    /// If times are only positions in an order, this is usually 0. Otherwise, it is the earliest time of a
-    /// call or a fault. The earliest time is also used for positions of 2⁵² or more, so that the differences
-    /// are small enough for the exact numbers of JavaScript.
+    /// It is 0 if the times count from the start of the test, and otherwise the earliest time of a call or a fault.
+    /// That is also used for positions of 2⁵² or more, so that the differences are small enough for the exact
+    /// numbers of JavaScript.
     #[must_use]
     pub fn zero(&self) -> u64 {
         let calls = self.operations.iter().map(|operation| operation.call);
         let times = calls.chain(self.faults.iter().map(|fault| fault.at));
-        let counts_from_0 = self.clock == Clock::Order && times.clone().any(|time| time < 1 << 52);
-        if counts_from_0 { 0 } else { times.min().unwrap_or(0) }
+        let latest = if self.clock == Clock::Order { 1 << 52 } else { LATEST_BEGINNING };
+        times.min().filter(|first| *first >= latest).unwrap_or(0)
     }
 
     /// Returns all faults with their ends. The end is in the same line of the file, or in a line of its own

@@ -7,6 +7,7 @@ mod compare;
 mod diagram;
 mod difficult_data;
 mod exports;
+mod findings;
 mod first_page;
 mod guarantees;
 mod history;

@@ -28,6 +28,19 @@ pub(crate) fn descendants(id: u32) -> Vec<u32> {
     children.flat_map(|child| std::iter::once(child).chain(descendants(child))).collect()
 }
 
+/// Returns the ids of the threads of a process.
+pub(crate) fn threads(id: u32) -> impl Iterator<Item = u32> {
+    let entries = std::fs::read_dir(format!("/proc/{id}/task")).into_iter().flatten().flatten();
+    entries.filter_map(|entry| entry.file_name().to_str()?.parse().ok())
+}
+
+/// Returns the id by which a process or a thread knows itself, if it has a namespace of its own.
+pub(crate) fn inner_id(id: u32) -> Option<i32> {
+    let status = std::fs::read_to_string(format!("/proc/{id}/status")).ok()?;
+    let ids = status.lines().find_map(|line| line.strip_prefix("NSpid:"))?;
+    ids.split_whitespace().skip(1).last()?.parse().ok()
+}
+
 fn parse(id: u32, stat: &str) -> Option<Process> {
     let (program, rest) = stat.split_once(" (")?.1.rsplit_once(") ")?;
     let fields = Vec::from_iter(rest.split_whitespace());

@@ -53,8 +53,10 @@ impl Log {
         if passwords.is_empty() {
             return Ok(Log { file, unmasked: None });
         }
-        let named =
-            tempfile::Builder::new().append(true).tempfile_in(path.parent().unwrap_or(path))?;
+        // By this name, the supervisor knows whose lines these are.
+        let prefix = format!("{}.", path.file_name().unwrap_or_default().display());
+        let folder = path.parent().unwrap_or(path);
+        let named = tempfile::Builder::new().prefix(&prefix).append(true).tempfile_in(folder)?;
         let (reader, writer) = (BufReader::new(named.reopen()?), named.into_file());
         Ok(Log {
             file,

@@ -13,7 +13,7 @@ use supervisor::{DIRECTORY, Order, STOP};
 use super::recipe::Recipe;
 use crate::environment::{Environment, Supervised};
 use crate::progress::Snapshot;
-use crate::{Error, Plan, Prepared, Progress, Recorded, RecordedCluster, System};
+use crate::{Error, Prepared, Progress, Recorded, RecordedCluster, System};
 
 /// The argument before the parts of a recipe in JSON.
 pub(super) const ARGUMENT: &str = "--record-under-the-supervisor";
@@ -21,26 +21,17 @@ pub(super) const ARGUMENT: &str = "--record-under-the-supervisor";
 /// Virtual time between two reports of progress.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
 
-/// The same in a search. It decides how exactly a finding can name the lines of the logs at its moment.
+/// The same in a search, whose stored findings repeat only with this value.
 const INTERVAL_IN_SEARCH: Duration = Duration::from_millis(250);
 
 /// First port of the nodes. A run has its own network, in which all ports are free.
 const FIRST_PORT: u16 = 12_000;
 
-/// The lengths of the logs of all nodes at one moment.
-#[derive(Debug, Serialize, Deserialize)]
-pub struct LogSizes {
-    /// Time of the history.
-    pub at_ns: u64,
-    /// Length of the log of each node.
-    pub bytes: Vec<u64>,
-}
-
 /// What the recorder under the supervisor sends to the outside: its progress, and then its result or its error.
 #[derive(Serialize, Deserialize)]
 pub(super) enum Message {
     Progress(Snapshot),
-    LogSizes(LogSizes),
+    Time(Duration),
     Recorded { cluster: RecordedCluster, is_interrupted: bool },
     File { path: PathBuf, what: String },
     Start { node: String, what: String, path: PathBuf, log: String },
@@ -69,7 +60,7 @@ pub fn serve_if_asked(own: &[&dyn System]) -> Option<ExitCode> {
                     tell(&Message::Progress(progress.snapshot())) == STOP,
                     Ordering::Relaxed,
                 );
-                tell_log_sizes(recipe, progress);
+                tell_time(recipe, progress);
             }
         });
         record(recipe, own, progress)
@@ -87,16 +78,11 @@ pub fn serve_if_asked(own: &[&dyn System]) -> Option<ExitCode> {
     Some(ExitCode::SUCCESS)
 }
 
-/// Lets a search find the lines of a moment, whatever times the logs have.
-fn tell_log_sizes(recipe: &Recipe, progress: &Progress) {
-    let Some(zero) = progress.zero.get().filter(|_| recipe.variation.is_some()) else { return };
-    let log = |node| Path::new(DIRECTORY).join(Plan::node_name(node)).join("log");
-    let sizes =
-        (0..recipe.processes()).map(|node| log(node).metadata().map_or(0, |about| about.len()));
-    tell(&Message::LogSizes(LogSizes {
-        at_ns: zero.elapsed().as_nanos() as u64,
-        bytes: sizes.collect(),
-    }));
+/// The system calls of this report are a part of each run of a search, so stored findings repeat only with it.
+fn tell_time(recipe: &Recipe, progress: &Progress) {
+    if let Some(zero) = progress.zero.get().filter(|_| recipe.variation.is_some()) {
+        tell(&Message::Time(zero.elapsed()));
+    }
 }
 
 fn tell(message: &Message) -> String {

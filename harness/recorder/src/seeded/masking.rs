@@ -1,6 +1,7 @@
 //! Masks secrets in the JSON that the user's programs have written. Only its texts change, so that it stays valid even if
 //! a number has the digits of a secret.
 
+use std::fs::File;
 use std::path::Path;
 
 use formats::passwords::Passwords;
@@ -8,16 +9,27 @@ use serde_json::Value;
 
 use crate::{Error, histories_of_test};
 
-/// Masks the histories that the test of a run has left.
+/// Masks the histories that the test of a run has left, and saves them as plain text.
 pub(super) fn mask_histories(directory: &Path, passwords: &Passwords) -> Result<(), Error> {
-    for name in histories_of_test(directory).iter().filter(|_| !passwords.is_empty()) {
-        let path = directory.join(name);
-        let Ok(old) = base::text::read(&path) else { continue };
-        let new = String::from_iter(old.lines().map(|line| masked(line, passwords) + "\n"));
-        std::fs::write(&path, new)
-            .map_err(|error| Error::file(&path, format!("cannot be written: {error}")))?;
-    }
-    Ok(())
+    let names = histories_of_test(directory).into_iter().filter(|_| !passwords.is_empty());
+    let results = Vec::from_iter(names.map(|name| mask_history(&directory.join(name), passwords)));
+    results.into_iter().collect()
+}
+
+/// Deletes a file that cannot be masked, because nobody knows what it contains.
+fn mask_history(path: &Path, passwords: &Passwords) -> Result<(), Error> {
+    let mask = || {
+        let bytes = formats::decompressed(Box::new(File::open(path)?))?;
+        let old = std::io::read_to_string(base::text::decoded(bytes))?;
+        std::fs::write(
+            path,
+            String::from_iter(old.lines().map(|line| masked(line, passwords) + "\n")),
+        )
+    };
+    mask().map_err(|error| {
+        drop(std::fs::remove_file(path));
+        Error::file(path, format!("was deleted, because its secrets cannot be masked: {error}"))
+    })
 }
 
 /// A text that is no JSON is masked as a whole.
@@ -40,5 +52,29 @@ fn masked_value(value: &Value, passwords: &Passwords) -> Value {
             .map(|(name, one)| (passwords.masked(name), masked_value(one, passwords)))
             .collect(),
         other => other.clone(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::process::Command;
+
+    use super::*;
+
+    #[test]
+    fn no_history_keeps_a_secret_however_it_was_saved() {
+        let (folder, mut passwords) =
+            (tempfile::tempdir().expect("a folder"), Passwords::default());
+        passwords.add("s3cret");
+        let script = r#"mkdir -p test/histories && cd test/histories && line='{"value":"s3cret"}'
+            printf '%s\377\n' "$line" > 1; echo "$line" | gzip | head -c 30 > 2; echo "$line" | gzip > 3"#;
+        let made = Command::new("sh").args(["-c", script]).current_dir(&folder).status();
+        assert!(made.expect("a shell").success());
+
+        let error = mask_histories(folder.path(), &passwords).expect_err("the first is no text");
+        assert!(error.to_string().contains("1: was deleted"), "{error}");
+        assert_eq!(histories_of_test(folder.path()), ["test/histories/3"]);
+        let masked = std::fs::read_to_string(folder.path().join("test/histories/3"));
+        assert_eq!(masked.expect("text"), "{\"value\":\"***\"}\n");
     }
 }

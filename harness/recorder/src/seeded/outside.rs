@@ -13,12 +13,13 @@ use formats::passwords::Passwords;
 use serde::{Deserialize, Serialize};
 use supervisor::{DIRECTORY, Job, Report};
 
-use super::inside::{ARGUMENT, LogSizes, Message};
+use super::inside::{ARGUMENT, Message};
 use super::masking::mask_histories;
 use super::recipe::Recipe;
 use super::sdk_output;
+use super::timeline::Timeline;
 use crate::run_json::RunDescription;
-use crate::run_recording::make_directory;
+use crate::run_recording::{make_directory, with_values_of};
 use crate::{Error, Fault, Plan, Progress, Recorded, System, TestResult};
 
 /// Name of the file from which a deterministic recording is replayed.
@@ -45,9 +46,9 @@ pub struct SeededRun {
     /// The checksum of each program and other file that it has read.
     pub(super) inputs: BTreeMap<String, Option<u32>>,
     pub(super) digests: BTreeMap<u64, String>,
-    /// In a search, the lengths of the logs at many moments, in their order.
-    #[serde(skip)]
-    pub log_sizes: Vec<LogSizes>,
+    /// The name of the finding for which the run was kept.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub finding: Option<String>,
     /// Whether a fault of a network or a disk, or a stall, has hit any call.
     #[serde(skip)]
     pub has_hit_a_call: bool,
@@ -78,14 +79,27 @@ impl SeededRun {
             processor_seconds: report.processor_time.as_secs_f64(),
             remarks: report.remarks,
             inputs: report.inputs.iter().map(|path| (path.clone(), checksum(path))).collect(),
-            digests: digests.map(|(second, digest)| (*second, format!("{digest:016x}"))).collect(),
-            log_sizes: Vec::new(),
+            digests: digests.map(|(second, digest)| (*second, digest_text(*digest))).collect(),
+            finding: None,
             has_hit_a_call: report.has_hit_a_call,
             requests: report.requests,
             test: None,
             setup_ns: None,
             calls_of_start: of_start.map_or(0, |(_, calls)| *calls),
         }
+    }
+
+    /// Notes in the `directory` of the run for which finding it is kept.
+    ///
+    /// # Errors
+    /// The file cannot be written.
+    pub fn name_finding(&mut self, name: &str, directory: &Path) -> Result<(), Error> {
+        self.finding = Some(name.to_owned());
+        let path = directory.join(REPLAY);
+        let new = path.with_extension("json.new");
+        self.write(&new)?;
+        std::fs::rename(&new, &path)
+            .map_err(|error| Error::file(&path, format!("cannot be written: {error}")))
     }
 
     /// Only the owner may read the file, because its commands can contain secrets that nobody has recognised.
@@ -123,18 +137,17 @@ impl Recipe {
         directory: &Path,
         progress: &Progress,
     ) -> Result<(Recorded, SeededRun), Error> {
-        let (began, mut last, mut log_sizes) = (Instant::now(), None, Vec::new());
+        let (began, mut last) = (Instant::now(), None);
         let job = self.job(directory).map_err(|error| Error::file(directory, error))?;
         // The first report of the run can take minutes of real time.
         progress.set_status(format!("starting {}", Plan::node_name(0)));
         let report = job.run(&mut |text| {
             match serde_json::from_str(text) {
                 Ok(Message::Progress(snapshot)) => progress.follow(snapshot),
-                Ok(Message::LogSizes(sizes)) => log_sizes.push(sizes),
+                Ok(Message::Time(_)) | Err(_) => {}
                 Ok(other) => last = Some(other),
-                Err(_) => {}
             }
-            match progress.is_stopped() || self.full_logs(directory).next().is_some() {
+            match self.has_to_end(directory, progress) {
                 true => ControlFlow::Break(()),
                 false => ControlFlow::Continue(()),
             }
@@ -150,15 +163,17 @@ impl Recipe {
             }
             other => Err(error_of(other, &report, directory)),
         });
-        let (report, cluster, is_interrupted) = end.inspect_err(|error| match &description {
-            Some(description) => drop(description.failed(error).write()),
-            None => drop(std::fs::remove_dir(directory)),
-        })?;
+        let (mut report, cluster, is_interrupted) =
+            end.inspect_err(|error| match &description {
+                Some(description) => drop(description.failed(error).write()),
+                None => drop(std::fs::remove_dir(directory)),
+            })?;
         description.iter().try_for_each(RunDescription::write)?;
         let zero = description.as_ref().map_or(0, RunDescription::zero_unix_ns);
+        let observations = std::mem::take(&mut report.observations);
+        Timeline::of(observations, zero, &self.secrets()).write(directory)?;
         let run = SeededRun {
             interrupted: is_interrupted,
-            log_sizes,
             test: description.and_then(|description| description.test()),
             setup_ns: sdk_output::write(directory, &report.letters, zero, &self.secrets())?,
             ..SeededRun::of(self, report, cluster.start_seconds)
@@ -175,13 +190,12 @@ impl Recipe {
         Ok((recorded, run))
     }
 
-    fn secrets(&self) -> Passwords {
-        let mut passwords = Passwords::default();
-        self.secret_variables
-            .iter()
-            .flat_map(std::env::var)
-            .for_each(|value| passwords.add(&value));
-        passwords
+    pub(super) fn secrets(&self) -> Passwords {
+        with_values_of(&self.secret_variables, Passwords::default())
+    }
+
+    pub(super) fn has_to_end(&self, directory: &Path, progress: &Progress) -> bool {
+        progress.is_stopped() || self.full_logs(directory).next().is_some()
     }
 
     /// Returns each log that is larger than its limit, with that limit.
@@ -191,7 +205,7 @@ impl Recipe {
     }
 
     /// Cuts each log at its limit, and fails if one was longer.
-    fn cut_full_logs(&self, directory: &Path) -> Result<(), Error> {
+    pub(super) fn cut_full_logs(&self, directory: &Path) -> Result<(), Error> {
         let cut = self.full_logs(directory).map(|(path, limit)| {
             drop(File::options().write(true).open(&path).and_then(|file| file.set_len(limit)));
             Error::file(&path, format!("has reached {limit} bytes; log less, or raise --log-limit"))
@@ -199,7 +213,7 @@ impl Recipe {
         Vec::from_iter(cut).into_iter().next().map_or(Ok(()), Err)
     }
 
-    fn job(&self, directory: &Path) -> std::io::Result<Job> {
+    pub(super) fn job(&self, directory: &Path) -> std::io::Result<Job> {
         let program = std::env::current_exe()?;
         let json = Vec::from_iter(serde_json::to_string(self)?.chars());
         let mut command = vec![program.to_string_lossy().into_owned(), ARGUMENT.to_owned()];
@@ -216,11 +230,13 @@ impl Recipe {
         } else {
             job.working_directory.clone_from(&self.working_directory);
         }
+        job.environment.extend(self.variables.clone());
         let secrets = self.secret_variables.iter();
         job.environment
             .extend(secrets.filter_map(|name| Some((name.clone(), std::env::var(name).ok()?))));
         job.seed = self.seed;
         job.hosts.clone_from(&self.hosts);
+        job.logs = self.logs().collect();
         job.is_disposable = self.variation.is_some();
         job.follows_disks =
             self.schedule.has(Fault::PowerLoss) || self.schedule.has(Fault::DiskError);
@@ -239,6 +255,10 @@ impl Recipe {
         });
         Vec::from_iter(needed.map(|folder| folder.display().to_string())).join(":")
     }
+}
+
+pub(super) fn digest_text(digest: u64) -> String {
+    format!("{digest:016x}")
 }
 
 fn error_of(last: Option<Message>, report: &Report, directory: &Path) -> Error {

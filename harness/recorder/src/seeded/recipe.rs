@@ -80,6 +80,9 @@ pub struct Recipe {
     /// The directory in which all commands run.
     pub working_directory: PathBuf,
     pub(super) environment: BTreeMap<String, String>,
+    /// Those that a replay has added. Unlike the others, they also reach built-in systems.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) variables: BTreeMap<String, String>,
     pub(super) schedule: Schedule,
     /// How harsh its disks and its network may be.
     #[serde(default = "liberties::unnamed")]
@@ -122,6 +125,7 @@ impl Recipe {
             fault_commands: [plan.fault_command.clone(), plan.heal_command.clone()],
             working_directory: PathBuf::new(),
             environment: BTreeMap::new(),
+            variables: BTreeMap::new(),
             schedule: plan.schedule.clone(),
             liberties: liberties::of_file_system(plan.seed),
             variation: plan.variation.clone(),
@@ -147,6 +151,7 @@ impl Recipe {
         };
         text.extend(self.watchers.iter().map(|watcher| format!(", watch {}", watcher.name())));
         text.extend(self.settings.iter().map(|(name, value)| format!(", {name}={value}")));
+        text.extend(self.variables.iter().map(|(name, value)| format!(", ${name}={value}")));
         text
     }
 
@@ -166,7 +171,7 @@ impl Recipe {
     }
 
     /// Returns the paths of the logs within the recording.
-    pub(super) fn logs(&self) -> impl Iterator<Item = String> + use<> {
+    pub fn logs(&self) -> impl Iterator<Item = String> + use<> {
         let of_nodes = (0..self.processes()).map(|node| format!("{}/log", Plan::node_name(node)));
         let lanes = if self.test.is_some() { self.clients + 1 } else { 0 };
         let of_commands = ["clients.log", "commands.log"].map(str::to_owned).into_iter();
@@ -243,6 +248,7 @@ impl Recipe {
         let in_command = commands.iter().find(|command| passwords.masked(command) != **command);
         let place = match in_command.and_then(|command| command.split(' ').next()) {
             _ if self.settings.iter().any(|(name, _)| is_secret(name)) => "--set",
+            _ if self.variables.keys().any(|name| is_secret(name)) => "--var",
             Some("--") => "the client's command",
             Some(option) => option,
             None => return Ok(()),
@@ -292,11 +298,12 @@ impl Recipe {
         let settings = self.settings.iter().filter(is_foreign);
         let settings = settings.map(|(name, value)| format!("--set {name}={value}"));
         let variables = self.secret_variables.iter().map(|name| format!("--env {name}"));
+        let added = self.variables.iter().map(|(name, value)| format!("--var {name}={value}"));
         let tests = self.test.iter().flat_map(|test| {
             let model = test.model.iter().map(|command| format!("--model {command}"));
             test.commands().map(|command| format!("--test {command}")).chain(model)
         });
-        settings.chain(variables).chain(commands).chain(tests).collect()
+        settings.chain(variables).chain(added).chain(commands).chain(tests).collect()
     }
 }
 

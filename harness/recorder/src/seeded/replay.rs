@@ -7,9 +7,11 @@ use std::path::Path;
 
 use serde::Serialize;
 
-use super::outside::{REPLAY, SCHEMA, SeededRun, checksum};
+use super::changes::Changes;
+use super::outside::{REPLAY, SCHEMA, SeededRun, checksum, digest_text};
 use super::recipe::Recipe;
 use super::sdk_output::SDK_OUTPUT;
+use super::stopping::StoppedCluster;
 use crate::journal::WATCHES;
 use crate::{Error, FAULTS, HISTORY, System, histories_of_test};
 
@@ -75,12 +77,6 @@ impl SeededRun {
         Err(Error::file(&path, what))
     }
 
-    /// Whether a replay would run commands or use settings from the saved file.
-    #[must_use]
-    pub fn needs_trust(&self, system: &dyn System) -> bool {
-        !self.recipe.commands(system).is_empty()
-    }
-
     /// Returns the programs and other files of the recording that have changed since.
     #[must_use]
     pub fn changed_inputs(&self) -> Vec<String> {
@@ -88,20 +84,21 @@ impl SeededRun {
         changed.map(|(path, _)| path.clone()).collect()
     }
 
-    /// Returns the recipe of a replay into the empty `directory`, with the program's `own` systems. The saved commands,
+    /// Returns the recipe of a replay into the new `directory`, with the program's `own` systems. The saved commands,
     /// working directory and environment are used only if the recording `is_trusted`.
     ///
     /// # Errors
-    /// It has commands but is not trusted, or cannot be recorded here.
+    /// It has commands but is not trusted, the `changes` do not fit it, or it cannot be recorded here.
     pub fn recipe_of_replay(
         &self,
         directory: &Path,
         own: &[&dyn System],
         is_trusted: bool,
+        changes: &Changes,
     ) -> Result<Recipe, Error> {
         let (mut recipe, program) = (self.recipe.clone(), self.recipe.program());
         let system = recipe.system(own, &program)?;
-        if !is_trusted && self.needs_trust(system) {
+        if !is_trusted && recipe.has_commands(own) {
             return Err(Error::Plan(format!(
                 "this recording has commands or settings, which run only with --trust, in the directory and with the \
                  variables that its {REPLAY} names:\n  {}",
@@ -111,16 +108,27 @@ impl SeededRun {
         if !is_trusted || !recipe.working_directory.is_dir() {
             recipe.move_here();
         }
+        changes.apply(&mut recipe, system)?;
         recipe.prepare(system, directory)?;
         Ok(recipe)
+    }
+
+    /// Whether a replay has been the same until it was stopped. `directories` has the files of both.
+    #[must_use]
+    pub fn begins_as(&self, stopped: &StoppedCluster, directories: [&Path; 2]) -> bool {
+        let is_known = |(second, digest)| self.digests.get(second) == Some(&digest_text(digest));
+        let is_cut_off = |Difference { recorded, replayed, .. }: &Difference| {
+            replayed
+                .as_ref()
+                .is_none_or(|new| recorded.as_ref().is_some_and(|old| old.starts_with(new)))
+        };
+        stopped.run.digests.iter().map(|(second, digest)| (second, *digest)).all(is_known)
+            && self.recipe.differences(directories).iter().all(is_cut_off)
     }
 
     /// Compares this run with another `run` of its recipe. `directories` has the files of both.
     #[must_use]
     pub fn compared(&self, run: &SeededRun, directories: [&Path; 2]) -> Replayed {
-        let of_test = BTreeSet::from_iter(directories.into_iter().flat_map(histories_of_test));
-        let files = [HISTORY, SDK_OUTPUT, FAULTS, WATCHES].map(str::to_owned);
-        let files = files.into_iter().chain(of_test).chain(run.recipe.logs());
         let seconds = self.digests.keys().chain(run.digests.keys());
         let inputs = self.inputs.iter().filter(|(path, old)| match run.inputs.get(*path) {
             Some(new) => new != *old,
@@ -133,13 +141,30 @@ impl SeededRun {
                 .filter(|at| self.digests.get(at) != run.digests.get(at))
                 .min()
                 .copied(),
-            differences: files.filter_map(|file| first_difference(file, directories)).collect(),
+            differences: run.recipe.differences(directories),
             changed_inputs: inputs.map(|(path, _)| path.clone()).collect(),
             changed_variables: variables
                 .filter(|name| old.get(*name) != new.get(*name))
                 .cloned()
                 .collect(),
         }
+    }
+}
+
+impl Recipe {
+    /// Returns the first difference in each file that two runs have written into their `directories`.
+    fn differences(&self, directories: [&Path; 2]) -> Vec<Difference> {
+        let of_test = BTreeSet::from_iter(directories.into_iter().flat_map(histories_of_test));
+        let files = [HISTORY, SDK_OUTPUT, FAULTS, WATCHES].map(str::to_owned);
+        let files = files.into_iter().chain(of_test).chain(self.logs());
+        files.filter_map(|file| first_difference(file, directories)).collect()
+    }
+
+    /// Whether a replay would run commands or use settings from the saved file. The program may have systems of its `own`.
+    #[must_use]
+    pub fn has_commands(&self, own: &[&dyn System]) -> bool {
+        let program = self.program();
+        self.system(own, &program).map_or(true, |system| !self.commands(system).is_empty())
     }
 }
 

@@ -202,8 +202,8 @@ impl ClockPage {
         offered - self.words[3].load(Relaxed).clamp(0, offered.into()) as u32
     }
 
-    /// Returns the descriptors on which shortcuts were taken since the last call.
-    pub fn used_descriptors(&self) -> impl Iterator<Item = i32> + use<> {
+    /// Returns the descriptors to which shortcuts have written since the last call.
+    pub fn written_descriptors(&self) -> impl Iterator<Item = i32> + use<> {
         (0..).step_by(64).zip(&self.words[5..9]).flat_map(|(first, word)| {
             let bits = word.swap(0, Relaxed);
             (0..64 - bits.leading_zeros() as i32)

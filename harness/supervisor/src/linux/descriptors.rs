@@ -48,6 +48,8 @@ pub(super) struct Descriptor {
     pub path: PathBuf,
     /// What a file shows in place of its contents, known from the first read on.
     pub virtual_contents: OnceCell<Option<String>>,
+    /// The index of the log to which it writes, known from the first write on.
+    pub log: OnceCell<Option<usize>>,
     /// The node at the other end of a TCP connection, once it is known.
     pub peer: Cell<Option<usize>>,
     /// An error that the kernel does not know of, for the next sync or the next question about a connection attempt.
@@ -92,6 +94,7 @@ impl Descriptor {
             id,
             path,
             virtual_contents: OnceCell::new(),
+            log: OnceCell::new(),
             peer: Cell::new(None),
             error: Cell::new(None),
             watched: Cell::new(None),

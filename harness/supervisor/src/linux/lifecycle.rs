@@ -57,6 +57,7 @@ impl Machine {
             fault_handler: self.processes.get(&parent).and_then(|parent| parent.fault_handler),
             used: 0,
             denied: None,
+            last_crash_signal: 0,
         };
         self.processes.insert(pid, process);
         Ok(())
@@ -230,6 +231,8 @@ impl Machine {
             self.fail(Error::Unsupported(why));
         } else if let Some(signal) = signal.filter(|_| self.crashes.len() < MOST_CRASHES) {
             self.crashes.push(Crash { node: process.node - 1, program, signal });
+            let at = clocks::EPOCH + process.last_crash_signal;
+            self.observer.seen.crashes.push((process.node - 1, at));
         }
     }
 

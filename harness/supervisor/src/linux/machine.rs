@@ -14,6 +14,7 @@ use super::clocks::{self, BOOT_TIMES, ClockPage, Clocks, Time, UPTIMES};
 use super::descriptors::{Descriptor, errno};
 use super::disk::Disk;
 use super::network::Network;
+use super::observing::Observer;
 use super::places::HostFiles;
 use super::procfs::{self, FileId};
 use super::raw;
@@ -22,6 +23,7 @@ use super::timers::Timer;
 use super::waiting::Waiting;
 use crate::job::{DIRECTORY, Error, Job, Report};
 use crate::liberty::Liberties;
+use crate::observations::Halt;
 use crate::order::{CallKind, Crash, DiskError};
 
 /// Number of nodes that orders can name. Each takes its generators from the seed, so another number changes all runs.
@@ -148,6 +150,8 @@ pub(super) struct Machine {
     temporary: u64,
     pub host_files: HostFiles,
     pub mailbox: Mailbox,
+    pub observer: Observer,
+    pub halt: Option<Halt>,
     /// The crashes that no order has fetched yet.
     pub crashes: Vec<Crash>,
     /// Why the run ends after this turn.
@@ -188,6 +192,8 @@ impl Machine {
             temporary: image.dev(),
             host_files: HostFiles::default(),
             mailbox: Mailbox::default(),
+            observer: Observer::new(&job.logs),
+            halt: None,
             crashes: Vec::new(),
             failure: None,
             digest: 0,

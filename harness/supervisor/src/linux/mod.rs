@@ -11,11 +11,13 @@ mod disk;
 mod file_uses;
 mod filter;
 mod first_process;
+mod halting;
 mod lifecycle;
 mod loopback;
 mod machine;
 mod namespaces;
 mod network;
+mod observing;
 mod outside;
 mod places;
 mod procfs;
@@ -31,20 +33,20 @@ mod virtual_files;
 mod waiting;
 mod x86_64;
 
-use crate::job::{Error, Job, Report};
+use crate::job::{Error, Report};
 
 pub(crate) fn serve() -> ! {
     outside::end(supervise())
 }
 
 fn supervise() -> Result<Report, Error> {
-    let job: Job = outside::job()?;
+    let (job, halt) = outside::job()?;
     let _core = namespaces::take_core()?;
     let visible = namespaces::enter(&job)?;
     loopback::set_up(!job.hosts.is_empty())
         .map_err(|error| cures::forbidden("setting up the loopback", &error))?;
     let mut machine = machine::Machine::new(&job)?;
-    machine.host_files.visible = visible;
+    (machine.host_files.visible, machine.halt) = (visible, halt);
     machine.adopt_first(first_process::start(&job)?)?;
     outside::watch(job.spin_timeout);
     raw::silence_stops()?;

@@ -9,6 +9,7 @@ use nix::unistd::Pid;
 
 use super::{procfs, raw};
 use crate::job::{Error, Event, Job, Report};
+use crate::observations::Halt;
 
 /// Real time between two signs of life. It bounds how long a request to stop goes unnoticed.
 const INTERVAL: Duration = Duration::from_millis(200);
@@ -20,7 +21,7 @@ static RUNNING: AtomicI32 = AtomicI32::new(0);
 
 static STOPS: AtomicU64 = AtomicU64::new(0);
 
-pub(super) fn job() -> io::Result<Job> {
+pub(super) fn job() -> io::Result<(Job, Option<Halt>)> {
     let mut line = String::new();
     io::stdin().read_line(&mut line)?;
     Ok(serde_json::from_str(&line)?)
@@ -34,7 +35,7 @@ pub(super) fn tell(event: &Event) {
 }
 
 pub(super) fn end(end: Result<Report, Error>) -> ! {
-    tell(&Event::Ended(end));
+    tell(&Event::Ended(Box::new(end)));
     raw::exit(0)
 }
 

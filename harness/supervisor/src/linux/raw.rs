@@ -48,6 +48,11 @@ pub(super) fn resume(tid: Pid, signal: i32, is_stepped: bool) -> nix::Result<()>
         .map(drop)
 }
 
+/// Sends `SIGSTOP` to one thread.
+pub(super) fn stop_thread(tid: Pid) -> nix::Result<()> {
+    with_numbers(libc::SYS_tkill, [tid.as_raw().into(), libc::SIGSTOP.into(), 0, 0]).map(drop)
+}
+
 /// Sets whether `rdtsc` faults in this thread and its later children.
 pub(super) fn trap_time_stamps(is_trapped: bool) -> nix::Result<()> {
     let mode = if is_trapped { libc::PR_TSC_SIGSEGV } else { libc::PR_TSC_ENABLE };

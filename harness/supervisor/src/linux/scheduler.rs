@@ -51,6 +51,7 @@ impl Machine {
         let mut second = 0;
         while self.processes.contains_key(&self.first) {
             let chosen = self.choose()?;
+            self.halt_if_due();
             if self.now / SECOND > second {
                 self.end_second(second as u64);
                 second = self.now / SECOND;
@@ -70,7 +71,8 @@ impl Machine {
             self.report.processor_time += Duration::from_micros(used as u64);
         }
         let virtual_time = Duration::from_nanos(self.now as u64);
-        Ok(Report { virtual_time, stops: outside::stops(), ..self.report })
+        let observations = self.take_observations();
+        Ok(Report { virtual_time, stops: outside::stops(), observations, ..self.report })
     }
 
     fn end_second(&mut self, second: u64) {
@@ -187,7 +189,10 @@ impl Machine {
                 self.charge(thread)?;
                 return Ok((thread.busy_calls > BUSY_CALLS).then_some(End::Ready));
             }
-            Stop::Signal(signal) => thread.next = Next::Run(signal),
+            Stop::Signal(signal) => {
+                self.note_signal(thread, signal)?;
+                thread.next = Next::Run(signal);
+            }
             Stop::Exiting | Stop::Gone => {
                 self.end_process(thread.pid);
                 return Ok(Some(End::Gone));
@@ -208,18 +213,24 @@ impl Machine {
         let process = self.processes.get(&thread.pid);
         self.page.offer(process.map_or(&[], |process| &process.shortcuts.calls), offered);
         self.page.show(self.clocks(thread), self.now);
-        let stop = thread.tracee.run(signal, false);
+        let (began, stop) = (self.now, thread.tracee.run(signal, false));
+        if let Some((log, at)) = thread.written_log.take() {
+            self.observer.measure(log, at);
+        }
         self.now += self.page.spent();
         for _ in 0..self.page.taken(offered) {
             *calls_left -= 1;
             thread.busy_calls = thread.busy_calls.saturating_add(1);
             self.charge(thread)?;
         }
-        for number in self.page.used_descriptors() {
-            let used = self.process(thread.pid)?.descriptors.get(&number);
-            if let Some(file) = used.filter(|one| one.kind == Kind::File).map(|one| one.id) {
-                self.note_write(thread, file);
+        for number in self.page.written_descriptors() {
+            let Some(written) = self.process(thread.pid)?.descriptors.get(&number).cloned() else {
+                continue;
+            };
+            if written.kind == Kind::File {
+                self.note_write(thread, written.id);
             }
+            self.observe_shortcut(thread, &written, began);
         }
         Ok(stop)
     }

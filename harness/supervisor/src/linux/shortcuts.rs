@@ -62,10 +62,11 @@ impl Machine {
         }
     }
 
-    /// Whether each call of a thread has to stop, because it may be held or counted.
+    /// Whether each call of a thread has to stop, because it may be held, counted or halted.
     pub fn needs_all_stops(&self, thread: &Thread) -> bool {
         thread.stall.is_some()
             || self.nodes[thread.node].longest_stall > 0
+            || self.is_line_due()
             || self.aim.as_ref().is_some_and(|aim| aim.node == thread.node)
     }
 }

@@ -52,6 +52,8 @@ pub(super) struct Thread {
     pub busy_calls: u32,
     /// Number of times in a row that it has yielded.
     pub yields: u32,
+    /// The index of the log to which its call is about to write, and the time of that call.
+    pub written_log: Option<(usize, Time)>,
 }
 
 impl Thread {
@@ -67,6 +69,7 @@ impl Thread {
             stall: None,
             busy_calls: 0,
             yields: 0,
+            written_log: None,
         }
     }
 
@@ -97,6 +100,8 @@ pub(super) struct Process {
     pub used: Time,
     /// Its last call that Linux has and the supervisor lacks, with the value of `used` at that call.
     pub denied: Option<(Sysno, Time)>,
+    /// The time of its last signal that can stand for a crash.
+    pub last_crash_signal: Time,
 }
 
 /// The calls of a process that need no stop, as shortcuts.rs describes.

@@ -60,6 +60,11 @@ impl Registers {
         (self.0.orig_rax, self.0.rax) = (u64::MAX, result as u64);
     }
 
+    /// Makes the kernel skip the current call, if there is one, and changes no register that a program sees.
+    pub fn skip_call(&mut self) {
+        self.0.orig_rax = u64::MAX;
+    }
+
     pub fn with_call(mut self, call: Sysno, arguments: &[u64]) -> Registers {
         let user_regs_struct { rdi, rsi, rdx, r10, r8, r9, orig_rax, .. } = &mut self.0;
         *orig_rax = call.id() as u64;

@@ -98,7 +98,7 @@ QUORATE_CLOCK_CODE:
 
 # The shortcut of a call, which may change only rcx, r11 and the flags. After the three words of the clock, the page has
 # the calls that are left in this turn, the number of descriptors with shortcuts, four words with a bit for each that was
-# used, and a word of allowed calls for each.
+# written to, and a word of allowed calls for each.
 # Two addresses follow each copy of this code: that of the original instruction, and that after it.
 .globl QUORATE_SHORTCUT_CODE
 .hidden QUORATE_SHORTCUT_CODE
@@ -119,8 +119,12 @@ QUORATE_SHORTCUT_CODE:
     jnc 9f
     dec qword ptr [r11 + 24]
     js 9f
+    test eax, eax # read
+    jz 3f
+    cmp eax, 45 # recvfrom
+    je 3f
     bts [r11 + 40], rdi
-    movabs rcx, {mark}
+3:  movabs rcx, {mark}
     or rdi, rcx
     syscall
     mov edi, edi

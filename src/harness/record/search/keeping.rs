@@ -1,18 +1,17 @@
-//! Keeps runs of a search in its directory, and describes those that are findings.
+//! Keeps runs of a search in its directory, and the page that leads to its findings.
 
-use std::path::{Path, PathBuf};
+use std::path::{Component, Path, PathBuf};
 
-use recorder::System;
+use explorer::{FindingLink, Page};
 use tempfile::TempDir;
 
-use crate::harness::output::cluster_search::{Finding, Origin};
+use crate::harness::output::finding::{Finding, Origin};
 use crate::harness::record::examiner::{Examined, Examiner};
-use crate::harness::record::node_logs::NodeLogs;
+use crate::harness::record::findings::{PAGE, write_page};
 use crate::harness::record::symptoms::Symptom;
-use crate::shared::files::{self, ResultFile};
-use crate::shared::output::formatting::shell_word;
+use crate::shared::files;
+use crate::shared::output::outcome::Outcome;
 use crate::shared::runtime::error::Failure;
-use crate::traces::validate::{self, validate};
 
 /// The folder of the first run without a verdict.
 pub(super) const UNDECIDED: &str = "undecided";
@@ -32,7 +31,6 @@ const LONGEST_NAME: usize = 120;
 /// The directory of a search.
 pub(super) struct FindingStore<'a> {
     pub(super) examiner: &'a Examiner<'a>,
-    pub(super) system: &'a dyn System,
     pub(super) directory: &'a Path,
 }
 
@@ -72,64 +70,40 @@ impl FindingStore<'_> {
         origin: Origin,
     ) -> Result<Finding, Failure> {
         run.directory = self.save(&run.directory, folder)?;
-        let mut finding = self.describe(run, symptom, origin);
-        let mut page = explorer::Page::default();
-        // A node can abort before there is any history.
-        if let Some(plan) = self.examiner.plan(&run.directory, &run.recipe)?
-            && let Ok(validation) = self.examiner.runner.without_bar(|| validate(&plan))
-        {
-            let (outcome, report) = validation.report();
-            (finding.history, finding.validation) = (outcome, Some(report));
-            page = validate::page(&plan, &validation, true);
-        }
-        page.outcome = Some(finding.outcome().view());
-        files::write_text(&finding.page, ResultFile::Page, &explorer::report_on_page(&page)?)?;
-        Ok(finding)
+        self.examiner.keep_finding(run, symptom, Some(origin))
     }
 
-    fn describe(&self, run: &Examined, symptom: &Symptom, origin: Origin) -> Finding {
-        let logs = NodeLogs { directory: &run.directory, sizes: &run.seeded.log_sizes };
-        let excerpt = |node| {
-            let around = symptom.line.filter(|(own, _)| *own == node).map(|(_, line)| line);
-            logs.excerpt(node, symptom.at.unwrap_or(u64::MAX), around)
+    /// Writes the page that leads to all findings, and returns its path.
+    pub(super) fn write_index(
+        &self,
+        findings: &[Finding],
+        outcome: &Outcome,
+    ) -> Result<PathBuf, Failure> {
+        let path = self.directory.join(PAGE);
+        let page = Page {
+            outcome: Some(outcome.view()),
+            findings: links(findings, &path),
+            ..Page::default()
         };
-        let mut also =
-            Vec::from_iter(run.diagnosis.symptoms.iter().map(|other| other.name.clone()));
-        also.retain(|name| *name != symptom.name);
-        also.sort();
-        also.dedup();
-        let trust = if run.seeded.needs_trust(self.system) { " --trust" } else { "" };
-        let place = shell_word(&run.directory.to_string_lossy());
-        Finding {
-            name: symptom.name.clone(),
-            summary: symptom.summary.clone(),
-            at_ns: symptom.at,
-            details: symptom.details.clone(),
-            output: symptom.output.clone(),
-            hosts: run.recipe.hosts.clone(),
-            recipe: Some(run.recipe.clone()),
-            also,
-            origin,
-            setup: run.recipe.summary(),
-            operations: run.operations(),
-            faults: run.diagnosis.injected().cloned().collect(),
-            logs: (0..run.recipe.processes()).flat_map(excerpt).collect(),
-            replay: format!("{} replay {place}{trust}", self.examiner.context.program()),
-            page: run.directory.join("report.html"),
-            directory: run.directory.clone(),
-            ..Finding::default()
-        }
+        write_page(&path, &page).map(|()| path)
     }
+}
 
-    /// Returns the page with the history of a finding.
-    pub fn page(&self, finding: Option<&Finding>) -> Result<explorer::Page, Failure> {
-        let plan = match finding {
-            Some(Finding { directory, recipe: Some(recipe), .. }) => {
-                self.examiner.plan(directory, recipe)?
-            }
-            _ => None,
-        };
-        let page = plan.and_then(|plan| Some(validate::page(&plan, &validate(&plan).ok()?, true)));
-        Ok(page.unwrap_or_default())
-    }
+/// Returns the ways from a page to those of the findings.
+pub(super) fn links(findings: &[Finding], page: &Path) -> Vec<FindingLink> {
+    let real = |path: &Path| std::path::absolute(path).ok()?.parent()?.canonicalize().ok();
+    let from = real(page).unwrap_or_default();
+    let link = |finding: &Finding| {
+        let to = real(&finding.page).unwrap_or_default().join(PAGE);
+        let common =
+            from.components().zip(to.components()).take_while(|(one, other)| one == other).count();
+        let up = from.components().skip(common).map(|_| Component::ParentDir);
+        let parts = up.chain(to.components().skip(common));
+        FindingLink {
+            name: finding.name.clone(),
+            summary: finding.in_two_sentences(),
+            path: parts.map(|part| part.as_os_str().to_string_lossy().into_owned()).collect(),
+        }
+    };
+    findings.iter().map(link).collect()
 }

@@ -21,7 +21,8 @@ use super::runner::{Run, Runner};
 use super::symptoms::Symptom;
 use super::{own_commands, plan, test_symptoms, validation_plan};
 use crate::harness::args::{RecordArgs, fault_names};
-use crate::harness::output::cluster_search::{Finding, Origin, SearchReport};
+use crate::harness::output::cluster_search::SearchReport;
+use crate::harness::output::finding::{Finding, Origin};
 use crate::harness::output::record::{SCHEMA, print_line};
 use crate::harness::output::search_coverage::TestCoverage;
 use crate::shared::output::formatting::counted;
@@ -72,7 +73,7 @@ pub(super) fn run(
     };
     let runner = Runner::new(directory, args.search.threads.or_all_cores());
     let examiner = Examiner { context, args, attention: Arc::default(), runner };
-    let store = FindingStore { examiner: &examiner, system, directory };
+    let store = FindingStore { examiner: &examiner, directory };
     let exit = Search { examiner: &examiner, store, space, report, known: Vec::new() }.run();
     if is_new {
         // Succeeds only if nothing was kept.
@@ -108,7 +109,12 @@ impl Report for Search<'_> {
     }
 
     fn page(&self) -> Result<explorer::Page, Failure> {
-        self.store.page(self.report.findings.first())
+        let findings = &self.report.findings;
+        let mut page = findings.first().map(|first| first.shown.clone()).unwrap_or_default();
+        let path =
+            self.examiner.args.judging.reports.report.as_ref().filter(|_| findings.len() > 1);
+        page.findings.extend(path.into_iter().flat_map(|path| keeping::links(findings, path)));
+        Ok(page)
     }
 }
 
@@ -162,6 +168,10 @@ impl Search<'_> {
         {
             let saved = self.store.save(folder.path(), STOPPED);
             teller.wrote(Some(saved.map(|path| self.report.stopped_run = Some(path))));
+        }
+        if self.report.findings.len() > 1 {
+            let index = self.store.write_index(&self.report.findings, &self.report.outcome());
+            teller.wrote(Some(index.map(|path| self.report.page = Some(path))));
         }
         Ok(teller.tell(&self))
     }
@@ -272,7 +282,8 @@ impl Search<'_> {
             *runs += u64::from(run.symptoms.iter().any(|symptom| symptom.is_named(name)));
         }
         for finding in &mut self.report.findings {
-            finding.origin.runs_with_it += u64::from(run.symptom(&finding.name).is_some());
+            let has_it = run.symptom(&finding.name).is_some();
+            finding.origin.iter_mut().for_each(|origin| origin.runs_with_it += u64::from(has_it));
         }
     }
 

@@ -3,7 +3,7 @@
 use recorder::Fault;
 use recorder::seeded::{Parameter, SearchSpace};
 
-use crate::harness::output::cluster_search::Need;
+use crate::harness::output::finding::Need;
 use crate::harness::record::examiner::Examined;
 use crate::harness::record::plan::ON_ALL_NODES;
 

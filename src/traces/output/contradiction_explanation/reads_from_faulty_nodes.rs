@@ -67,7 +67,7 @@ fn what_happened(
     let verb = if is_over { "had been" } else { "was" };
     let base = contradiction.history.zero();
     let time = |at: u64| match contradiction.history.clock {
-        Clock::Nanoseconds => format!("{:.1}", at.saturating_sub(base) as f64 / 1e9),
+        Clock::Nanoseconds => format!("{:.2}", at.saturating_sub(base) as f64 / 1e9),
         Clock::Order => at.saturating_sub(base).to_string(),
     };
     let unit = if contradiction.history.clock == Clock::Nanoseconds { " s" } else { "" };

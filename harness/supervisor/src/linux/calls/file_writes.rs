@@ -64,8 +64,13 @@ impl Machine {
     ) -> Answer {
         self.note_write(thread, file.id);
         self.note_use(thread, &file.path, Use::Change);
+        let log = self.observer.log_of(file);
+        thread.written_log = log.map(|log| (log, self.now));
         if self.place(thread.node, &file.path) != Place::Disk {
-            return Ok(Action::Quiet(None));
+            return match log.filter(|_| self.is_line_due()) {
+                Some(log) => self.write_due_line(thread, log),
+                None => Ok(Action::Quiet(None)),
+            };
         }
         let node = &mut self.nodes[thread.node];
         node.disk.write_back_if_due(self.now);

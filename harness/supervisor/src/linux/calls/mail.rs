@@ -40,6 +40,7 @@ impl Machine {
             let (node, unix_ns) = (thread.node.checked_sub(1), EPOCH + self.now);
             self.report.letters.push(Letter { node, unix_ns, text });
         }
+        self.halt_at_letter(thread);
         if !draft.trim_ascii().is_empty() {
             self.mailbox.drafts.insert(thread.pid, draft);
         }

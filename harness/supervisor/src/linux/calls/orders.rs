@@ -13,7 +13,7 @@ use super::action::{Action, Answer};
 use super::buffers::Buffers;
 use crate::job::{Error, Event};
 use crate::liberty::Liberty;
-use crate::linux::clocks::{MILLISECOND, Time};
+use crate::linux::clocks::{EPOCH, MILLISECOND, Time};
 use crate::linux::descriptors::{Descriptor, Kind, errno};
 use crate::linux::machine::{Aim, Machine};
 use crate::linux::network::OUTSIDE;
@@ -72,6 +72,7 @@ impl Machine {
                 self.nodes[place(node)?].disk.directory = directory;
                 self.nodes[place(node)?].listens = false;
                 self.restore_power(place(node)?);
+                self.observer.seen.starts.push((node, EPOCH + self.now));
             }
             Order::Cut { from, to, is_cut: true } => {
                 self.close_shortcuts(Descriptor::is_internet);

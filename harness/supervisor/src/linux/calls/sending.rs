@@ -2,6 +2,7 @@
 
 use std::io::{Seek, SeekFrom};
 use std::mem::offset_of;
+use std::net::SocketAddr;
 use std::os::unix::fs::FileExt;
 use std::rc::Rc;
 
@@ -24,6 +25,7 @@ const LARGEST_DATAGRAM: usize = 65_507;
 impl Machine {
     pub(super) fn write(&mut self, thread: &mut Thread, call: Sysno) -> Answer {
         let descriptor = self.descriptor(thread.pid, thread.arguments()[0])?;
+        self.observe_connection(thread, &descriptor);
         match descriptor.kind {
             Kind::Control => self.execute_order(thread, &descriptor),
             Kind::Mailbox => self.post(thread, call),
@@ -139,19 +141,16 @@ impl Machine {
         socket: &Rc<Descriptor>,
     ) -> Answer {
         if self.network.is_clear_for(thread.node) && self.network.hosts.names.is_empty() {
+            if let Ok(Some(to)) = destination(thread, call, socket) {
+                self.observe_message((thread.node, self.network.owner(Kind::Udp, to)));
+            }
             return self.network.claim(socket, thread.node).map(|()| Action::Pass);
         }
         if let Some(wait) = self.slow_down_test(thread) {
             return Ok(wait);
         }
-        let [number, header, .., name, length] = thread.arguments();
-        let [name, length] = match call {
-            Sysno::sendto => [name, length],
-            Sysno::sendmsg | Sysno::sendmmsg => thread.tracee.words(header)?,
-            _ => [0, 0],
-        };
-        let wanted =
-            if name == 0 { peer_address(socket).ok() } else { address(thread, name, length) };
+        let ([number, header, ..], wanted) =
+            (thread.arguments(), destination(thread, call, socket)?);
         let to = wanted.map(|to| self.network.route(socket, thread.node, to)).transpose()?;
         let is_redirected = to != wanted;
         self.network.claim(socket, thread.node)?;
@@ -160,6 +159,7 @@ impl Machine {
             return Ok(Action::Pass);
         };
         let (link, count) = ((thread.node, self.network.owner(Kind::Udp, to)), bytes.len());
+        self.observe_message(link);
         let is_of_test = link.0 == OUTSIDE && self.network.delay(link) > 0;
         self.report.requests += u64::from(is_of_test);
         // A held datagram is lost if its socket is closed, which no test expects.
@@ -177,6 +177,21 @@ impl Machine {
         self.report.has_hit_a_call = true;
         sent(thread, call, count)
     }
+}
+
+/// Returns the address to which a thread sends a datagram, if it is one of the internet.
+fn destination(
+    thread: &Thread,
+    call: Sysno,
+    socket: &Descriptor,
+) -> nix::Result<Option<SocketAddr>> {
+    let [_, header, .., name, length] = thread.arguments();
+    let [name, length] = match call {
+        Sysno::sendto => [name, length],
+        Sysno::sendmsg | Sysno::sendmmsg => thread.tracee.words(header)?,
+        _ => [0, 0],
+    };
+    Ok(if name == 0 { peer_address(socket).ok() } else { address(thread, name, length) })
 }
 
 fn may_wait(thread: &Thread, call: Sysno, descriptor: &Descriptor) -> bool {

@@ -64,6 +64,9 @@ impl Machine {
         }
         let own = self.descriptor(thread.pid, thread.arguments()[0]).ok();
         let own = own.filter(|file| file.kind == Kind::File && sync.inodes.contains(&file.id.1));
+        if !has_failed {
+            self.observe_sync(thread, own.as_deref());
+        }
         match own.and_then(|file| file.error.take()).or(has_failed.then_some(Errno::EIO)) {
             Some(error) => Err(error),
             None => Ok(Action::Return(thread.progress.bytes as i64)),

@@ -108,9 +108,15 @@ impl Network {
 
     /// Returns the node at the other end of a TCP connection that still exists.
     pub fn peer(&self, socket: &Descriptor) -> Option<usize> {
-        let address = peer_address(socket).ok().filter(|_| socket.kind == Kind::Tcp)?;
-        socket.peer.set(socket.peer.get().or_else(|| Some(self.owner(Kind::Tcp, address))));
+        let owner = self.owner_of_peer(socket)?;
+        socket.peer.set(socket.peer.get().or(Some(owner)));
         socket.peer.get()
+    }
+
+    /// Returns the present owner of the address at the other end of a TCP connection.
+    pub fn owner_of_peer(&self, socket: &Descriptor) -> Option<usize> {
+        let address = peer_address(socket).ok().filter(|_| socket.kind == Kind::Tcp)?;
+        Some(self.owner(Kind::Tcp, address))
     }
 
     pub fn is_healthy(&self) -> bool {

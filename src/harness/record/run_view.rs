@@ -1,0 +1,206 @@
+//! Puts the files of a deterministic run on the one axis of its page.
+
+use std::path::Path;
+
+use explorer::{HistoryPage, LineView, RunEvent, RunView, SyncsView, TrafficView};
+use recorder::seeded::{Recipe, SDK_OUTPUT, Timeline};
+use recorder::{ABORT, Plan, TestFailure, with_host_names};
+
+use super::assertions::Milestone;
+use super::node_logs::{NodeLogs, log_of};
+use super::node_symptoms::{Nodes, RunMode};
+use crate::harness::output::finding::{Finding, LogLine, RecordedFault};
+use crate::shared::runtime::error::Failure;
+
+/// The word before the number of a crash, in a value of `--until`.
+pub(super) const CRASH: &str = "crash";
+
+/// Bytes of logs that a page has, so that it can be attached to a bug report.
+const MOST_LOGGED: usize = 8 << 20;
+
+/// What a line takes in a page, beside its text.
+const COST_OF_A_LINE: usize = 50;
+
+/// Number of characters that a page keeps at each end of a long line.
+const KEPT_AT_EACH_END: usize = 1_000;
+
+/// A deterministic recording.
+pub(super) struct RunFiles<'a> {
+    pub(super) directory: &'a Path,
+    pub(super) recipe: &'a Recipe,
+    /// The name and the version of its system.
+    pub(super) version: &'a str,
+    /// The command that repeats it.
+    pub(super) replay: String,
+}
+
+/// Says how the times of a report relate to those that nodes write into their logs.
+pub(super) fn clock_in_words(timeline: &Timeline) -> String {
+    let [before, end] = [-timeline.from_ns, timeline.to_ns].map(|time| time as f64 / 1e9);
+    let (minutes, seconds) = (before.div_euclid(60.0), before.rem_euclid(60.0));
+    format!(
+        "at 0 s, a right clock of a node shows 00:{minutes:02.0}:{seconds:06.3}; the run ends at {end:.2} s"
+    )
+}
+
+impl RunFiles<'_> {
+    /// Returns `None` if the recording has no timeline.
+    pub(super) fn view(
+        &self,
+        finding: Option<&Finding>,
+        history: Option<&HistoryPage>,
+    ) -> Result<Option<RunView>, Failure> {
+        let Some(timeline) = Timeline::read(self.directory)? else { return Ok(None) };
+        let moment = finding.and_then(|finding| finding.at_ns).map(u64::cast_signed);
+        let cited = finding.map_or(&[][..], |finding| &finding.logs);
+        let (lines, omitted_lines) = self.lines(&timeline, moment, cited);
+        let lane_of = |log: &str| {
+            let node = (0..self.recipe.processes()).find(|node| log_of(*node) == log);
+            node.or(log.starts_with("test/").then(|| self.lane_of_test()))
+        };
+        let name = |node| with_host_names(&Plan::node_name(node), &self.recipe.hosts);
+        let test = self.recipe.test.iter().map(|_| "test".to_owned());
+        Ok(Some(RunView {
+            summary: finding.map(Finding::in_two_sentences).unwrap_or_default(),
+            facts: self.facts(&timeline, finding),
+            replay: Some(self.replay.clone()),
+            span: (timeline.from_ns, timeline.to_ns),
+            moment,
+            place: finding.and_then(|finding| finding.place.clone()),
+            lanes: (0..self.recipe.processes()).map(name).chain(test).collect(),
+            events: self.events(&timeline),
+            resolution: timeline.resolution_ns,
+            logs: self.recipe.logs().map(|log| (log.clone(), lane_of(&log))).collect(),
+            lines,
+            omitted_lines,
+            history_zero: history.and_then(|history| self.zero_of(history, &timeline)),
+            traffic: Vec::from_iter(timeline.traffic.into_iter().map(|one| TrafficView {
+                from: one.from,
+                to: one.to,
+                is_cut: one.cut,
+                times: one.at_ns,
+            })),
+            syncs: Vec::from_iter(timeline.syncs.into_iter().map(|one| SyncsView {
+                lane: one.node,
+                file: one.file,
+                times: one.at_ns,
+            })),
+        }))
+    }
+
+    fn lane_of_test(&self) -> usize {
+        self.recipe.processes()
+    }
+
+    /// The user's own commands are left out, because they can contain secrets that nobody has recognised.
+    fn facts(&self, timeline: &Timeline, finding: Option<&Finding>) -> Vec<(&'static str, String)> {
+        let mut facts = vec![("system", self.version.to_owned())];
+        match finding {
+            Some(finding) => facts.extend(finding.facts()),
+            None => facts
+                .extend([("setup", self.recipe.summary()), ("clock", clock_in_words(timeline))]),
+        }
+        facts.push(("recorded by", format!("Quorate {}", env!("CARGO_PKG_VERSION"))));
+        facts.retain(|(_, text)| !text.is_empty());
+        facts
+    }
+
+    /// A test has chosen its own clock for its history.
+    fn zero_of(&self, history: &HistoryPage, timeline: &Timeline) -> Option<String> {
+        let base = history.clock.base.parse::<i64>().ok().filter(|_| history.clock.unit == "ns")?;
+        let calls = || history.operations.iter().map(|one| base.saturating_add_unsigned(one.call));
+        let zero = match self.recipe.test {
+            None => 0,
+            Some(_) => timeline.zero_of_clock(calls().min()?, calls().max()?)?,
+        };
+        Some(zero.to_string())
+    }
+
+    fn events(&self, timeline: &Timeline) -> Vec<RunEvent> {
+        let nodes = Nodes::read(self.directory, RunMode::Deterministic);
+        let event = |kind, lane, at, name: &str, text| {
+            let (lanes, name) = (vec![lane], name.to_owned());
+            RunEvent { kind, lanes, from: at, to: at, name, text, until: None }
+        };
+        let mut all = Vec::from_iter(nodes.faults.iter().map(|fault| self.event_of(fault)));
+        for (node, at) in &timeline.starts {
+            all.push(event(
+                "start",
+                *node,
+                *at,
+                "start",
+                format!("{} is started", Plan::node_name(*node)),
+            ));
+        }
+        for (number, (node, at)) in (1..).zip(&timeline.crashes) {
+            let text = format!("a process of {} gets a fatal signal", Plan::node_name(*node));
+            let until = Some(format!("{CRASH}:{number}"));
+            all.push(RunEvent { until, ..event("failure", *node, *at, CRASH, text) });
+        }
+        for Milestone { node, at_ns, line, is_broken, text } in nodes.assertions.milestones.clone()
+        {
+            let kind = if is_broken { "failure" } else { "assertion" };
+            let (lane, until) =
+                (node.unwrap_or(self.lane_of_test()), Some(format!("{SDK_OUTPUT}:{line}")));
+            all.push(RunEvent { until, ..event(kind, lane, at_ns, "assertion", text) });
+        }
+        for TestFailure { command, how, at_ns, .. } in
+            nodes.test().iter().flat_map(|test| &test.failures)
+        {
+            let text = format!("`{command}` {how}");
+            all.push(event("failure", self.lane_of_test(), at_ns.cast_signed(), "failed", text));
+        }
+        all.sort_by_key(|event| event.from);
+        all
+    }
+
+    fn event_of(&self, fault: &RecordedFault) -> RunEvent {
+        let words = Vec::from_iter(fault.nodes.split(|c: char| !c.is_alphanumeric()));
+        let all = 0..self.recipe.processes();
+        let named = Vec::from_iter(all.filter(|node| words.contains(&&*Plan::node_name(*node))));
+        RunEvent {
+            kind: if fault.fault == ABORT { "failure" } else { "fault" },
+            lanes: if named.is_empty() { (0..self.recipe.nodes).collect() } else { named },
+            from: fault.from_ns.cast_signed(),
+            to: fault.to_ns.cast_signed(),
+            name: fault.fault.clone(),
+            text: fault.text(&self.recipe.hosts),
+            until: None,
+        }
+    }
+
+    /// Returns the lines of all logs in their order, and how many are left out before and after them.
+    fn lines(
+        &self,
+        timeline: &Timeline,
+        moment: Option<i64>,
+        cited: &[LogLine],
+    ) -> (Vec<LineView>, (usize, usize)) {
+        let (logs, mut all) = (NodeLogs::new(self.directory), Vec::new());
+        for (log, file) in self.recipe.logs().enumerate() {
+            all.extend(logs.lines_of(&file).map(|(number, text)| LineView {
+                log,
+                number,
+                at: timeline.time_of_line(&file, number as u64).unwrap_or(timeline.to_ns),
+                text: base::terminal::without_middle(&text, KEPT_AT_EACH_END, KEPT_AT_EACH_END),
+                is_cited: cited.iter().any(|line| line.line == number && line.file() == file),
+            }));
+        }
+        all.sort_by_key(|line| line.at);
+        let middle = all.partition_point(|line| moment.is_none_or(|moment| line.at <= moment));
+        // The cause lies before the finding.
+        let (after, used) = fitting(all[middle..].iter(), MOST_LOGGED / 8);
+        let (before, _) = fitting(all[..middle].iter().rev(), MOST_LOGGED - used);
+        let omitted = (middle - before, all.len() - middle - after);
+        (all.drain(middle - before..middle + after).collect(), omitted)
+    }
+}
+
+/// Returns how many of the first lines fit into some room, and the room that they take.
+fn fitting<'a>(lines: impl Iterator<Item = &'a LineView>, room: usize) -> (usize, usize) {
+    let sums = lines.scan(0, |sum, line| {
+        *sum += line.text.len() + COST_OF_A_LINE;
+        Some(*sum)
+    });
+    (1..).zip(sums).take_while(|(_, sum)| *sum <= room).last().unwrap_or_default()
+}
