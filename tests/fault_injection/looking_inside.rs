@@ -76,6 +76,42 @@ fn each_line_has_the_time_of_its_write_also_while_secrets_are_masked() {
 
 #[test]
 #[ignore = "starts live servers"]
+fn a_node_that_opens_its_output_again_does_not_erase_an_alarm() {
+    let workshop = Workshop::new();
+    let node = "echo worried; echo calm > /dev/stderr; echo again > /dev/fd/1; exec ./kv ok";
+    let (code, report) = workshop.record(&format!("{SHORT} --validate --alarm worried"), node);
+    assert_eq!(code, 1, "{report}");
+    assert_eq!(workshop.text_of("out/n1/log"), "worried\ncalm\nagain\n");
+}
+
+#[test]
+#[ignore = "starts live servers"]
+fn a_run_with_a_test_stops_at_its_assertion_and_puts_its_history_on_the_clock() {
+    let workshop = Workshop::new();
+    let script = r#"#!/bin/sh
+        record() { echo "{\"process\":0,$1,\"type\":\"ok\",\"invoke\":$(date +%s%N),\"return\":$(date +%s%N)}"; }
+        sleep 1; record '"f":"write","value":1' >> $QUORATE_HISTORY
+        sleep 1; record '"f":"read","result":7' >> $QUORATE_HISTORY
+        echo '{"antithesis_assert":{"message":"odd","assert_type":"always","hit":true,"condition":false}}' >> $ANTITHESIS_SDK_LOCAL_OUTPUT
+        echo afterwards"#;
+    workshop.write_program("test", script);
+    let mut search =
+        workshop.quorate("record command --search --runs 1 --nodes 1 --out out --test ./test");
+    search.args(["--node-command", "./kv ok"]);
+    let finding = &result(search).1["findings"][0];
+    assert!((2.0e9..2.1e9).contains(&finding["at_ns"].as_f64().unwrap()), "{finding}");
+    let folder = finding["directory"].as_str().unwrap();
+    let run = &workshop.page_of(&format!("{folder}/report.html"))["run"];
+    assert!(run["history_zero"].is_string() && run["facts"][0] == json!(["system", "kv"]), "{run}");
+
+    let (code, report) =
+        result(workshop.quorate(&format!("replay {folder} --trust --until assertions.log:1")));
+    assert_eq!(code, 0, "{report}");
+    assert_eq!(workshop.text_of("stopped-1/test/log"), "$ ./test\n");
+}
+
+#[test]
+#[ignore = "starts live servers"]
 fn the_timeline_has_the_sync_and_the_traffic_of_each_write() {
     let workshop = Workshop::new();
     assert_eq!(workshop.record(SHORT, "./kv ok").0, 0);

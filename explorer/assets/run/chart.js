@@ -1,11 +1,10 @@
 // The chart of a run: a lane for each node and each client, on one axis.
 
 import { html, classes, useMemo, useRef, useSize, useState } from '../common/preact-helpers.js';
-import { shorten } from '../common/text.js';
 import { firstReached, momentAt } from './data.js';
 
 // Sizes in pixels: the column of names, the margin at the right, the axis, and the kinds of rows.
-const RUN_SIZES = { names: 92, margin: 14, axis: 22, events: 26, ticks: 14, operations: 20 };
+const RUN_SIZES = { names: 64, margin: 14, axis: 22, events: 26, ticks: 14, operations: 20 };
 
 // A click takes anything within so many pixels, and a longer move of the pointer is a drag.
 const RUN_REACH = 6;
@@ -94,10 +93,9 @@ function RunAxis({ scale, height }) {
 
 function RunRow({ row, scale }) {
   const middle = (row.top + row.bottom) / 2;
-  const name = shorten(row.name, Math.floor(RUN_SIZES.names / RUN_CHARACTER) - 1);
   return html`<g class=${classes('run-row', !row.ticks && 'run-lane')} data-row=${row.name}>
     ${!row.ticks && html`<path class="run-rule" d=${`M0 ${row.top + 0.5}H${scale.right}`} />`}
-    <text class="run-name" x=${row.ticks ? 12 : 0} y=${middle + 4}><title>${row.name}</title>${name}</text>
+    <text class="run-name" x=${row.ticks ? 12 : 0} y=${middle + 4}><title>${row.title ?? row.name}</title>${row.name}</text>
     ${row.ticks?.map(({ kind, times }) => html`<path class=${`run-${kind}`} d=${ticksPath(times, scale, kind === 'cut' ? middle - 5 : middle - 4, kind === 'cut' ? 4 : 8)} />`)}
     ${row.events && html`<${RunEvents} events=${row.events} scale=${scale} middle=${middle} />`}
     ${row.operations && html`<${RunOperations} operations=${row.operations} scale=${scale} middle=${middle} />`}

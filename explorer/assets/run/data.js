@@ -1,8 +1,8 @@
 // A run of a cluster, prepared for its page: rows for the chart, entries for the logs, and the moments between them.
 // A moment has a time `at`, and the value `until` that names it in the URL and for `replay --until`.
 
-// With more nodes, a row for each link would make the chart too high.
-const MOST_NODES_WITH_LINKS = 5;
+// The links of five nodes. A row for each of more would make the chart too high.
+const MOST_LINK_ROWS = 20;
 
 /** Returns the first index from 0 to `length` for which `isReached` holds. It must hold for all later ones, too. */
 export function firstReached(length, isReached) {
@@ -72,13 +72,15 @@ export class RunData {
     const { logs, syncs, traffic, lanes } = this.data;
     const lines = this.lines.filter((line) => logs[line.log][1] === lane);
     const sent = (to) => traffic.filter((one) => one.from === lane && (to === null || one.to === to)).map(({ times, is_cut: isCut }) => ({ kind: isCut ? 'cut' : 'sent', times }));
-    const links = lanes.length > MOST_NODES_WITH_LINKS ? [{ name: 'sends', ticks: sent(null) }] : lanes.map((_, to) => ({ name: `to n${to + 1}`, ticks: sent(to) }));
+    const isCrowded = new Set(traffic.map(({ from, to }) => `${from} ${to}`)).size > MOST_LINK_ROWS;
+    const links = isCrowded ? [{ name: 'sends', ticks: sent(null) }] : lanes.map((_, to) => ({ name: `to n${to + 1}`, ticks: sent(to) }));
     const details = [
       { name: 'log', ticks: lines.length > 0 ? [{ kind: 'logged', times: lines.map(({ at }) => at), moments: lines }] : [] },
       { name: 'syncs', ticks: syncs.filter((one) => one.lane === lane).map(({ times }) => ({ kind: 'synced', times })) },
       ...links,
     ];
-    return [{ name, events: this.events.filter((event) => event.lanes.includes(lane)) }, ...details.filter(({ ticks }) => ticks.length > 0)];
+    // The facts have the host names, which are too long for the chart.
+    return [{ name: name.split(' ')[0], title: name, events: this.events.filter((event) => event.lanes.includes(lane)) }, ...details.filter(({ ticks }) => ticks.length > 0)];
   }
 
   /** The moment at which the page opens: the line or the event that shows the finding, or else the end. */

@@ -108,7 +108,7 @@ function RunMoment({ run, moment }) {
   const command = run.data.replay && `${run.data.replay} --until ${moment.until}`;
   return html`<section class="panel run-moment" aria-label="The chosen moment">
     <div class="panel-head"><h2>At ${runTime(moment.at)}</h2></div>
-    <ul>${all.slice(0, MOST_TOLD).map((text) => html`<li>${label(text, 1000)}</li>`)}${all.length > MOST_TOLD && html`<li class="quiet">and ${all.length - MOST_TOLD} more</li>`}</ul>
+    <ul>${all.slice(0, MOST_TOLD).map((text) => html`<li><bdi>${sentence(shorten(text, 1000))}</bdi></li>`)}${all.length > MOST_TOLD && html`<li class="quiet">and ${all.length - MOST_TOLD} more</li>`}</ul>
     ${command && html`<p class="quiet">This command stops the cluster here, and keeps its files. Add <code>--gdb n1</code> or <code>--core n1</code> to look inside a node.</p>
       <${RunCommand} command=${command} />`}
   </section>`;

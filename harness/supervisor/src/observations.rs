@@ -2,7 +2,7 @@
 //!
 //! All times are nanoseconds since 1970, on a wall clock that no fault has touched. Nodes are numbered from 0.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
 use serde::{Deserialize, Serialize};
@@ -14,6 +14,8 @@ pub struct Observations {
     pub span_ns: (i64, i64),
     /// For each of [`Job::logs`](crate::Job::logs) that was written, its number of lines after each write, with the time.
     pub logs: BTreeMap<String, Vec<(u64, i64)>>,
+    /// The names of the nodes' programs that have listened on a socket.
+    pub servers: BTreeSet<String>,
     /// Each start of a node, with its time.
     pub starts: Vec<(usize, i64)>,
     /// Each death of a node's process by a crash signal, with the time of that signal.
@@ -67,6 +69,8 @@ pub struct StillProcess {
     pub id: i32,
     /// The node to which it belongs, if any.
     pub node: Option<usize>,
+    /// The name by which it was started.
+    pub name: String,
     /// The path of its program.
     pub program: PathBuf,
     /// Virtual time on the processor, which tells a server from the shells around it.

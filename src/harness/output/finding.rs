@@ -192,7 +192,7 @@ impl Finding {
             };
             format!(
                 "{count} at {}: {}",
-                seconds(last.from_ns as f64 / 1e9),
+                moment(last.from_ns),
                 last.text(&self.hosts).replacen(": ", "; ", 1)
             )
         });
@@ -200,7 +200,7 @@ impl Finding {
     }
 
     fn when(&self) -> String {
-        self.at_ns.map(|at| format!(" (at {})", seconds(at as f64 / 1e9))).unwrap_or_default()
+        self.at_ns.map(|at| format!(" (at {})", moment(at))).unwrap_or_default()
     }
 
     /// Returns the lines below the one that says what has shown, each with its name. Some may be empty.
@@ -236,7 +236,7 @@ impl Finding {
 
     pub(crate) fn details(&self) -> String {
         let fault = |fault: &RecordedFault| {
-            let time = format!("  {:7.2} s  ", fault.from_ns as f64 / 1e9);
+            let time = format!("  {:>9}  ", moment(fault.from_ns));
             paragraph(&time, &fault.text(&self.hosts), width())
         };
         let output = |line: &String| format!("    {:.200}\n", one_line(line));
@@ -329,6 +329,11 @@ impl Origin {
         });
         advice.chain(kinder).collect()
     }
+}
+
+/// Shows a time of the run as the list of faults does, however late it is.
+fn moment(at_ns: u64) -> String {
+    format!("{:.2} s", at_ns as f64 / 1e9)
 }
 
 fn section(title: &str, lines: String) -> String {

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use explorer::{HistoryPage, LineView, RunEvent, RunView, SyncsView, TrafficView};
 use recorder::seeded::{Recipe, SDK_OUTPUT, Timeline};
-use recorder::{ABORT, Plan, TestFailure, with_host_names};
+use recorder::{ABORT, Plan, Program, System, TestFailure, with_host_names};
 
 use super::assertions::Milestone;
 use super::node_logs::{NodeLogs, log_of};
@@ -94,7 +94,11 @@ impl RunFiles<'_> {
 
     /// The user's own commands are left out, because they can contain secrets that nobody has recognised.
     fn facts(&self, timeline: &Timeline, finding: Option<&Finding>) -> Vec<(&'static str, String)> {
-        let mut facts = vec![("system", self.version.to_owned())];
+        // The system `command` does not know what it runs.
+        let is_unnamed =
+            self.version.is_empty() || self.version.starts_with(Program::default().name());
+        let system = if is_unnamed { timeline.servers.join(", ") } else { self.version.to_owned() };
+        let mut facts = vec![("system", system)];
         match finding {
             Some(finding) => facts.extend(finding.facts()),
             None => facts

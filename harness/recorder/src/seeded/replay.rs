@@ -113,17 +113,28 @@ impl SeededRun {
         Ok(recipe)
     }
 
-    /// Whether a replay has been the same until it was stopped. `directories` has the files of both.
+    /// Compares this run with the beginning of it that a `stopped` replay should be. `directories` has the files of both.
     #[must_use]
-    pub fn begins_as(&self, stopped: &StoppedCluster, directories: [&Path; 2]) -> bool {
-        let is_known = |(second, digest)| self.digests.get(second) == Some(&digest_text(digest));
+    pub fn compared_until(&self, stopped: &StoppedCluster, directories: [&Path; 2]) -> Replayed {
+        let is_other = |(second, digest): &(&u64, &u64)| {
+            self.digests.get(second) != Some(&digest_text(**digest))
+        };
         let is_cut_off = |Difference { recorded, replayed, .. }: &Difference| {
             replayed
                 .as_ref()
                 .is_none_or(|new| recorded.as_ref().is_some_and(|old| old.starts_with(new)))
         };
-        stopped.run.digests.iter().map(|(second, digest)| (second, *digest)).all(is_known)
-            && self.recipe.differences(directories).iter().all(is_cut_off)
+        let differences = self.recipe.differences(directories).into_iter();
+        Replayed {
+            diverges_in_second: stopped
+                .run
+                .digests
+                .iter()
+                .find(is_other)
+                .map(|(second, _)| *second),
+            differences: differences.filter(|one| !is_cut_off(one)).collect(),
+            ..Replayed::default()
+        }
     }
 
     /// Compares this run with another `run` of its recipe. `directories` has the files of both.
@@ -156,7 +167,9 @@ impl Recipe {
     fn differences(&self, directories: [&Path; 2]) -> Vec<Difference> {
         let of_test = BTreeSet::from_iter(directories.into_iter().flat_map(histories_of_test));
         let files = [HISTORY, SDK_OUTPUT, FAULTS, WATCHES].map(str::to_owned);
-        let files = files.into_iter().chain(of_test).chain(self.logs());
+        // With a test, that file has only a header, and is deleted at the end.
+        let files = files.into_iter().filter(|file| file != HISTORY || self.test.is_none());
+        let files = files.chain(of_test).chain(self.logs());
         files.filter_map(|file| first_difference(file, directories)).collect()
     }
 

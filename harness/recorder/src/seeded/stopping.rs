@@ -27,6 +27,8 @@ pub struct StoppedProcess {
     pub id: i32,
     /// The index of its node, or `None` for a client or the test.
     pub node: Option<usize>,
+    /// The name by which it was started.
+    pub name: String,
     /// The path of its program.
     pub program: PathBuf,
     /// Whether it has logged the line, reported the assertion, or crashed.
@@ -79,6 +81,7 @@ fn processes_of(run: &Halted) -> Vec<StoppedProcess> {
         Some(StoppedProcess {
             id: process.id,
             node: process.node,
+            name: process.name.clone(),
             program: process.program.clone(),
             is_cause: cause.is_some(),
             used_ns: process.used_ns,

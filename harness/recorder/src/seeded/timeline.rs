@@ -30,6 +30,8 @@ pub struct Timeline {
     pub to_ns: i64,
     /// For each log that has lines, their number after each write, with the time of that write.
     pub logs: BTreeMap<String, Vec<(u64, i64)>>,
+    /// The names of the nodes' programs that have listened on a socket.
+    pub servers: Vec<String>,
     /// Each start of a node, with its time.
     pub starts: Vec<(usize, i64)>,
     /// Each death of a node's process by a crash signal, with the time of that signal.
@@ -79,6 +81,7 @@ impl Timeline {
             from_ns: seen.span_ns.0 - zero,
             to_ns: seen.span_ns.1 - zero,
             logs: seen.logs.into_iter().map(|(log, growth)| (log, moved(growth, zero))).collect(),
+            servers: seen.servers.iter().map(|name| passwords.masked(name)).collect(),
             starts: moved(seen.starts, zero),
             crashes: moved(seen.crashes, zero),
             resolution_ns: seen.resolution_ns,

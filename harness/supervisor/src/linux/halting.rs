@@ -7,7 +7,7 @@ use super::clocks::EPOCH;
 use super::machine::Machine;
 use super::threads::Thread;
 use super::tracee::Tracee;
-use super::{outside, raw};
+use super::{outside, procfs, raw};
 use crate::job::Event;
 use crate::observations::{Halt, Standstill, StillProcess};
 use crate::order::CRASH_SIGNALS;
@@ -63,6 +63,7 @@ impl Machine {
         let processes = Vec::from_iter(others.map(|(pid, process)| StillProcess {
             id: pid.as_raw(),
             node: process.node.checked_sub(1),
+            name: procfs::command(*pid),
             program: std::fs::read_link(format!("/proc/{pid}/exe")).unwrap_or_default(),
             used_ns: process.used,
         }));

@@ -9,7 +9,7 @@ use super::clocks::{Clock, EPOCH, MICROSECOND, Time};
 use super::descriptors::{Descriptor, Kind, link};
 use super::machine::Machine;
 use super::network::{Link, OUTSIDE};
-use super::procfs::FileId;
+use super::procfs::{self, FileId};
 use super::threads::Thread;
 use crate::job::DIRECTORY;
 use crate::observations::{Activity, Observations};
@@ -163,6 +163,13 @@ impl Machine {
         if from != to && from != OUTSIDE && to != OUTSIDE {
             let is_cut = self.network.is_cut(link);
             self.observer.add(Activity::Sent { from: from - 1, to: to - 1, is_cut }, self.now);
+        }
+    }
+
+    /// Notes the program of a thread that listens on a socket.
+    pub fn observe_server(&mut self, thread: &Thread) {
+        if thread.node != OUTSIDE {
+            self.observer.seen.servers.insert(procfs::command(thread.pid));
         }
     }
 

@@ -34,10 +34,15 @@ fn hexadecimal(text: &str) -> u64 {
     u64::from_str_radix(text, 16).unwrap_or(0)
 }
 
+/// Returns the name by which a process was started, or that a thread has given itself.
+pub(super) fn command(tid: Pid) -> String {
+    read(tid, "comm").trim_end().to_owned()
+}
+
 /// Names a thread for the user.
 pub(super) fn name(tid: Pid) -> String {
     let program = std::fs::read_link(format!("/proc/{tid}/exe")).unwrap_or_default();
-    format!("the thread `{}` of {}", read(tid, "comm").trim_end(), program.display())
+    format!("the thread `{}` of {}", command(tid), program.display())
 }
 
 /// Returns the letter of a thread's state, and its time on the processor.

@@ -322,7 +322,10 @@ fn outcome(report: &ReplayReport) -> Outcome {
         outcome.not_checked.push(gap.to_owned());
     }
     outcome.details += &match &report.finding {
-        Some(finding) => format!("\n{}", finding.details()),
+        Some(finding) if replayed.changed_inputs.is_empty() => format!("\n{}", finding.details()),
+        Some(finding) => {
+            format!("  {}\n\n{}", changes(&replayed.changed_inputs), finding.details())
+        }
         None => details(replayed),
     };
     outcome.with(Check::new(place, "", "replay", Some(verdict)))

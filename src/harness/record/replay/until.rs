@@ -5,7 +5,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use recorder::seeded::{Recipe, SeededRun, StoppedCluster, StoppedProcess, Timeline};
+use recorder::seeded::{Recipe, Replayed, SeededRun, StoppedCluster, StoppedProcess, Timeline};
 use recorder::{Plan, Progress};
 use serde::Serialize;
 
@@ -129,15 +129,18 @@ fn stop(
     // The data and the memory of a node can have secrets that nothing masks.
     drop(std::fs::set_permissions(place, Permissions::from_mode(0o700)));
     waiting::given_up("the replay").map_or(Ok(()), Err)?;
-    if let Some(cluster) = cluster?.filter(|cluster| saved.begins_as(cluster, directories)) {
+    let cluster = cluster?;
+    let comparison = cluster.as_ref().map(|cluster| saved.compared_until(cluster, directories));
+    if let Some(cluster) = cluster.filter(|_| comparison.as_ref().is_some_and(Replayed::is_same)) {
         return Ok(cluster);
     }
-    let changed = saved.changed_inputs();
-    let cause = (!changed.is_empty()).then(|| super::changes(&changed) + "\n");
-    let cure = format!("`{replay} --out NEW` finds a run of today's programs, which you can stop");
+    let comparison =
+        Replayed { changed_inputs: saved.changed_inputs(), ..comparison.unwrap_or_default() };
     let message =
         "the replay differs from the recording before that moment, so it would show another run";
-    Err(Failure::new(Kind::NotConfirmed, message).hint(cause.unwrap_or_default() + &cure))
+    let message = format!("{message}\n{}", super::details(&comparison));
+    Err(Failure::new(Kind::NotConfirmed, message.trim_end())
+        .hint(format!("`{replay} --out NEW` finds a run of today's programs, which you can stop")))
 }
 
 /// Returns the index of the node with a name, or `None` for the id of a process.
@@ -174,17 +177,16 @@ impl StopReport {
     fn text(&self, recipe: &Recipe) -> String {
         let place = self.place.as_ref().map(|place| format!(", at {place}")).unwrap_or_default();
         let (directory, at) = (self.directory.display(), self.at_ns as f64 / 1e9);
-        let files = self
-            .files
-            .iter()
-            .map(|path| format!("in {0}; the data of n1 is in {0}/n1/data", path.display()));
+        let files = self.files.iter().map(|path| {
+            format!("in {}, with the data of each node as it was then", path.display())
+        });
         let row = |process: &StoppedProcess| {
             let node = process.node.map(Plan::node_name).unwrap_or_default();
             let cause = if process.is_cause { "has caused the stop" } else { "" };
             vec![
-                format!("    {}", recorder::with_host_names(&node, &recipe.hosts)),
+                format!("  {}", recorder::with_host_names(&node, &recipe.hosts)),
                 process.id.to_string(),
-                one_line(&process.program.to_string_lossy()),
+                one_line(&process.name),
                 cause.to_owned(),
             ]
         };

@@ -11,6 +11,7 @@ mod futexes;
 mod mail;
 mod named_pipes;
 mod orders;
+mod own_log;
 mod polling;
 mod processes;
 mod reading;

@@ -11,6 +11,7 @@ use syscalls::Sysno;
 
 use super::action::{Action, Answer};
 use super::file_changes::Name;
+use super::own_log::append_instead;
 use crate::linux::descriptors::{errno, forget_flags};
 use crate::linux::machine::Machine;
 use crate::linux::raw;
@@ -32,6 +33,7 @@ impl Machine {
         match path.filter(|path| path.metadata().is_ok_and(|about| about.file_type().is_fifo())) {
             Some(path) => self.open_pipe(thread, call, &path, place),
             None if flags & (libc::O_CREAT | libc::O_TRUNC) == 0 => Ok(Action::Quiet(None)),
+            None if self.is_own_log(thread, name) => append_instead(thread, call, place),
             None => self.create(thread, name, flags),
         }
     }

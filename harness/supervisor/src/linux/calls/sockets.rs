@@ -34,6 +34,7 @@ impl Machine {
         match (call, second as i32) {
             (Sysno::listen, _) => {
                 self.nodes[thread.node].listens = true;
+                self.observe_server(thread);
                 if socket.is_internet() {
                     self.network.claim(&socket, thread.node)?;
                 } else if thread.node != OUTSIDE {
