@@ -186,7 +186,11 @@ fn a_replay_stops_at_a_line_a_time_or_an_operation_and_keeps_the_files() {
 fn gdb_finds_a_node_at_its_line_or_its_crash_and_writes_its_core() {
     let workshop = Workshop::with_ticking();
     let options = SHORT.replace("--nodes 3", "--nodes 1") + " --validate";
-    assert_eq!(workshop.record(&options, "./ticking 9 & exec ./kv ok").0, 1);
+    let (_, report) = workshop.record(&options, "./ticking 9 & exec ./kv ok");
+    assert_eq!(
+        report["findings"][0]["at_ns"],
+        workshop.json_of("out/timeline.json")["crashes"][0][1]
+    );
     for line in [5, 6] {
         let stack = workshop.debugged(&format!("n1/log:{line}"), &["backtrace"]);
         assert!(stack.contains(&format!("announce (count={line})")), "{stack}");

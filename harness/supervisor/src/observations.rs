@@ -18,6 +18,8 @@ pub struct Observations {
     pub servers: BTreeSet<String>,
     /// Each start of a node, with its time.
     pub starts: Vec<(usize, i64)>,
+    /// Each end of the process with which a node was started, with its time.
+    pub ends: Vec<(usize, i64)>,
     /// Each death of a node's process by a crash signal, with the time of that signal.
     pub crashes: Vec<(usize, i64)>,
     /// What is too frequent to be listed one by one, each with its times.

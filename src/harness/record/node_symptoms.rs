@@ -127,9 +127,27 @@ impl<'a> Nodes<'a> {
         )
     }
 
-    fn abort(&self, fault: &RecordedFault) -> Symptom {
+    fn node_of(&self, abort: &RecordedFault) -> usize {
         let mut processes = 0..self.description.node_commands.len();
-        let node = processes.find(|node| Plan::node_name(*node) == fault.nodes).unwrap_or(0);
+        processes.find(|node| Plan::node_name(*node) == abort.nodes).unwrap_or(0)
+    }
+
+    /// Returns when a node has crashed or ended. Its line has the time at which the recorder has noticed that.
+    pub(super) fn time_of_abort(&self, abort: &RecordedFault) -> u64 {
+        let (node, noticed) = (self.node_of(abort), abort.from_ns.cast_signed());
+        let last = |events: &[(usize, i64)]| {
+            events.iter().rfind(|(own, at)| *own == node && *at <= noticed).map(|(_, at)| *at)
+        };
+        let exact = self.logs.timeline().and_then(|timeline| {
+            last(&timeline.crashes)
+                .filter(|_| abort.note.contains(DIED_OF))
+                .or(last(&timeline.ends))
+        });
+        exact.unwrap_or(noticed).max(0).cast_unsigned()
+    }
+
+    fn abort(&self, fault: &RecordedFault) -> Symptom {
+        let node = self.node_of(fault);
         let how = fault.note.split(';').next().unwrap_or_default();
         let signal = how.split_once(DIED_OF).map(|(_, signal)| signal);
         // After a signal, an ordinary last line has nothing to do with it.
@@ -146,7 +164,7 @@ impl<'a> Nodes<'a> {
         };
         let name = name_of(ABORT, words.as_deref().or(signal).unwrap_or("it logged nothing"));
         Symptom {
-            at: Some(fault.from_ns),
+            at: Some(self.time_of_abort(fault)),
             place: last.map(|ExitMessage { line, .. }| (log_of(node), line)),
             // A helper is no part of the system, but may have checked it.
             is_certain: is_crash || self.mode != RunMode::RealTime && node < self.description.nodes,

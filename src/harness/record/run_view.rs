@@ -126,7 +126,7 @@ impl RunFiles<'_> {
             let (lanes, name) = (vec![lane], name.to_owned());
             RunEvent { kind, lanes, from: at, to: at, name, text, until: None }
         };
-        let mut all = Vec::from_iter(nodes.faults.iter().map(|fault| self.event_of(fault)));
+        let mut all = Vec::from_iter(nodes.faults.iter().map(|fault| self.event_of(fault, &nodes)));
         for (node, at) in &timeline.starts {
             all.push(event(
                 "start",
@@ -158,17 +158,25 @@ impl RunFiles<'_> {
         all
     }
 
-    fn event_of(&self, fault: &RecordedFault) -> RunEvent {
+    fn event_of(&self, fault: &RecordedFault, nodes: &Nodes<'_>) -> RunEvent {
         let words = Vec::from_iter(fault.nodes.split(|c: char| !c.is_alphanumeric()));
         let all = 0..self.recipe.processes();
         let named = Vec::from_iter(all.filter(|node| words.contains(&&*Plan::node_name(*node))));
+        let (kind, [from, to], text) = match fault.fault == ABORT {
+            true => (
+                "failure",
+                [nodes.time_of_abort(fault); 2],
+                format!("{}: {}", fault.nodes, fault.note),
+            ),
+            false => ("fault", [fault.from_ns, fault.to_ns], fault.text(&self.recipe.hosts)),
+        };
         RunEvent {
-            kind: if fault.fault == ABORT { "failure" } else { "fault" },
+            kind,
             lanes: if named.is_empty() { (0..self.recipe.nodes).collect() } else { named },
-            from: fault.from_ns.cast_signed(),
-            to: fault.to_ns.cast_signed(),
+            from: from.cast_signed(),
+            to: to.cast_signed(),
             name: fault.fault.clone(),
-            text: fault.text(&self.recipe.hosts),
+            text,
             until: None,
         }
     }

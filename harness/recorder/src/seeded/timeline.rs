@@ -34,6 +34,8 @@ pub struct Timeline {
     pub servers: Vec<String>,
     /// Each start of a node, with its time.
     pub starts: Vec<(usize, i64)>,
+    /// Each end of a node, whatever its cause, with its time.
+    pub ends: Vec<(usize, i64)>,
     /// Each death of a node's process by a crash signal, with the time of that signal.
     pub crashes: Vec<(usize, i64)>,
     /// The length to which the times of traffic and syncs are rounded down.
@@ -83,6 +85,7 @@ impl Timeline {
             logs: seen.logs.into_iter().map(|(log, growth)| (log, moved(growth, zero))).collect(),
             servers: seen.servers.iter().map(|name| passwords.masked(name)).collect(),
             starts: moved(seen.starts, zero),
+            ends: moved(seen.ends, zero),
             crashes: moved(seen.crashes, zero),
             resolution_ns: seen.resolution_ns,
             ..Timeline::default()

@@ -218,6 +218,9 @@ impl Machine {
         if pid == self.first {
             self.report.exit_code = status.code().unwrap_or(128 + status.signal().unwrap_or(0));
         }
+        if process.parent == self.first && process.node != OUTSIDE {
+            self.observer.seen.ends.push((process.node - 1, clocks::EPOCH + self.now));
+        }
         let signal = status.signal().filter(|signal| CRASH_SIGNALS.contains(signal));
         let has_failed = signal.is_some() || status.code().is_some_and(|code| code != 0);
         if process.node == OUTSIDE || !has_failed {

@@ -49,13 +49,14 @@ impl Moments<'_> {
 
     /// Returns the moment at which a symptom shows, while its process still lives.
     pub(super) fn of_symptom(&self, symptom: &Symptom) -> Result<Moment, Failure> {
-        let noticed = symptom.at.map_or(self.timeline.to_ns, u64::cast_signed);
-        let crash = self.timeline.crashes.iter().rposition(|(_, at)| *at <= noticed);
+        let shown = symptom.at.map(u64::cast_signed);
+        let crash = self.timeline.crashes.iter().position(|(_, at)| Some((*at).max(0)) == shown);
         let moment = match (&symptom.place, crash.filter(|_| symptom.is_named(recorder::ABORT))) {
             (Some((file, line)), _) => self.place(file, *line),
             (None, Some(crash)) => self.place(CRASH, crash + 1),
-            (None, None) if symptom.at.is_some() => self.time(noticed),
-            (None, None) => Err("has no single moment".to_owned()),
+            (None, None) => {
+                shown.ok_or("has no single moment".to_owned()).and_then(|at| self.time(at))
+            }
         };
         moment.map_err(|why| {
             let failure = Failure::new(Kind::Usage, format!("the finding {} {why}", symptom.name));

@@ -181,7 +181,7 @@ impl StopReport {
             format!("in {}, with the data of each node as it was then", path.display())
         });
         let row = |process: &StoppedProcess| {
-            let node = process.node.map(Plan::node_name).unwrap_or_default();
+            let node = process.node.map_or("no node".to_owned(), Plan::node_name);
             let cause = if process.is_cause { "has caused the stop" } else { "" };
             vec![
                 format!("  {}", recorder::with_host_names(&node, &recipe.hosts)),
@@ -190,10 +190,14 @@ impl StopReport {
                 cause.to_owned(),
             ]
         };
+        // Several shells surround each server.
+        let mut shown =
+            Vec::from_iter(self.processes.iter().filter(|one| one.name != "sh" || one.is_cause));
+        shown.sort_by_key(|process| process.node.unwrap_or(usize::MAX));
         format!("{BOLD}{directory}: stopped at {at:.6} s{place}{BOLD:#}\n")
             + &fact("files", &String::from_iter(files))
             + &format!("\n  {BOLD}Processes{BOLD:#}\n")
-            + &table(&Vec::from_iter(self.processes.iter().map(row)))
+            + &table(&Vec::from_iter(shown.into_iter().map(row)))
             + &logs_section(&self.logs)
     }
 
