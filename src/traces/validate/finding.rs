@@ -102,7 +102,8 @@ fn histories(plan: &Plan, paths: &[PathBuf]) -> Result<Found, Failure> {
     }
     let mut found = found.map_err(|error| Failure::new(Kind::File, error.to_string()))?;
     if found.recordings.is_empty() {
-        return Err(nothing(&found));
+        // With a protocol, there are logs to check.
+        return if plan.protocol.is_some() { Ok(found) } else { Err(nothing(&found)) };
     }
     if plan.is_separate && !found.recordings[0].parts().is_empty() {
         found.recordings = found.recordings[0].parts().to_vec();

@@ -200,3 +200,48 @@ fn damaged_archives_cause_no_panic_and_a_damaged_file_is_an_error() {
         );
     }
 }
+
+/// Makes the directory of a recording, with a history in each file of `histories`.
+fn recording(histories: &[&str], others: &[&str]) -> tempfile::TempDir {
+    let folder = folder(&[histories, others].concat());
+    let line = r#"{"process":0,"f":"write","value":1,"type":"ok","invoke":0,"return":9}"#;
+    for name in histories {
+        std::fs::write(folder.path().join(name), line).expect("it is written");
+    }
+    folder
+}
+
+#[test]
+fn any_subset_of_a_recording_in_any_order_has_its_history_first_and_nothing_else() {
+    let others = ["faults.jsonl", "watches.jsonl", "run.json", "timeline.json", "report.html"];
+    let folder = recording(&["history.jsonl"], &others);
+    for subset in 0..1 << others.len() {
+        let chosen = (0..).zip(others).filter(|(bit, _)| subset >> bit & 1 == 1);
+        let mut named = Vec::from_iter(chosen.map(|(_, name)| name));
+        if !named.is_empty() {
+            let without = search(folder.path(), &named).expect("no error");
+            assert!(without.recordings.is_empty() && !without.skipped.is_empty(), "{named:?}");
+        }
+        named.insert(0, "history.jsonl");
+        let read = Vec::from_iter(named.iter().copied().filter(|name| name.contains(".jsonl")));
+        for turn in 0..2 * named.len() {
+            named.rotate_left(1);
+            if turn == named.len() {
+                named.reverse();
+            }
+            assert_eq!(found(folder.path(), &named), [read.join(", ")], "{named:?}");
+        }
+    }
+}
+
+#[test]
+fn unknown_files_of_a_recording_are_named_and_no_history_is_lost_by_its_name() {
+    let others = ["run.json", "new.json", "n1/log", "broken.jsonl"];
+    let folder = recording(&["history.jsonl", "clients.log", "calls/calls.jsonl"], &others);
+    let found = |paths: &[&str]| found(folder.path(), paths);
+    let left_out = "new.json: a file of a recording, whose operations are in history.jsonl";
+    assert_eq!(found(&["new.json", "n1", "history.jsonl"]), ["history.jsonl", left_out]);
+    assert_eq!(found(&["history.jsonl", "clients.log"]), ["history.jsonl, clients.log"]);
+    assert_eq!(found(&["history.jsonl", "broken.jsonl"]), ["history.jsonl, broken.jsonl"]);
+    assert_eq!(found(&["calls/calls.jsonl"]), ["calls/calls.jsonl"]);
+}

@@ -4,7 +4,7 @@
 //! - `history.jsonl`, written by `quorate record`, with `faults.jsonl` beside it. The file `calls.jsonl`
 //!   contains the calls of writes that have not returned. The recorder deletes this file at the end, unless
 //!   the recorder is killed. The calls are read with the history even if the caller names only
-//!   `history.jsonl`.
+//!   `history.jsonl`. `recorded` deals with a caller that names these files and the others of the recording.
 //! - `client-N/operations.json`: the report of a robustness test of etcd. The clients are read in the order
 //!   of their numbers.
 //! - `history.edn`, `history.txt` and `jepsen.log`: the results of a Jepsen test, which contain the same
@@ -19,6 +19,7 @@ mod archive;
 mod found;
 mod jepsen_store;
 mod layouts;
+mod recorded;
 mod run_file;
 mod walk;
 
@@ -48,9 +49,15 @@ pub fn find(
 ) -> Result<Found, Error> {
     let mut walk = walk::Walk::default();
     for path in paths {
-        walk.named(path, go_on)?;
+        match walk.named(path, go_on) {
+            // A pattern such as `DIR/*` also names the directories of the nodes.
+            Err(Error { problem: Problem::EmptyDirectory { .. }, .. })
+                if paths.len() > 1 && recorded::is_in_recording(path) => {}
+            result => result?,
+        }
     }
     let mut found = walk.found;
+    recorded::arrange(&mut found);
     if found.recordings.len() > 1 && !found.recordings.iter().any(|one| one.is_whole) {
         let parts = found.recordings;
         let files = parts.iter().flat_map(|part| part.files.clone()).collect();
