@@ -13,7 +13,7 @@ use crate::cluster::servers::{Server, Servers};
 use crate::lines::evidence::Cuts;
 use crate::lines::spool::{Cursor, Place};
 use crate::logs::{Logs, Stop};
-use crate::validation::protocol::{Mismatch, Passage, Run, Usage};
+use crate::validation::protocol::{Mismatch, Passage, Run, Stage, Usage};
 use crate::validation::search::Flaws;
 
 /// One pass over the logs, without the types of its protocol.
@@ -70,8 +70,19 @@ type Observer<'a, S> = &'a mut dyn FnMut(&S, Server, Place);
 pub enum Order {
     /// Each server goes as far as it can, which is fastest.
     Greedy,
-    /// The servers take turns, which is nearer to what happened. Logs that are one sequence end at this place.
+    /// The servers take turns, which is nearer to what happened. The place is that of the line in focus, at which logs
+    /// that are one sequence end.
     Turns(Option<Place>),
+}
+
+/// When a line gets its turn. The line in focus comes last, so that the state after it has all that the other servers
+/// can have done by then.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Turn {
+    Usual,
+    /// A server crashes in the term of the line in focus.
+    Crash,
+    Focus,
 }
 
 /// The state of a [`Pass`] of one protocol: the model `R`, and the next line `L` of each server.
@@ -152,17 +163,37 @@ impl<'a, R: Run<L>, L: DeserializeOwned> Schedule<'a, R, L> {
 
     /// Explains the earliest line that is possible within a term. Returns whether there was one.
     fn next_turn(&mut self, observer: Observer<'_, Self>) -> io::Result<bool> {
-        let staying = self
-            .waiting()
-            .filter(|(server, _, line)| !self.run.stage(*server, Some(line)).is_leaving);
-        let mut staying: Vec<_> = staying.map(|(server, place, _)| (place.line, server)).collect();
-        staying.sort_unstable();
-        for (_, server) in staying {
+        for (.., server) in self.turns() {
             if self.attempt(server, false, observer)? {
                 return Ok(true);
             }
         }
         Ok(false)
+    }
+
+    /// Returns the servers that may take the next turn, in their order, each with the number of its line.
+    fn turns(&self) -> Vec<(Turn, u32, Server)> {
+        let stage = |server, line| self.run.stage(server, Some(line));
+        let earliest = self.waiting().map(|(server, _, line)| stage(server, line)).min();
+        let focus = self.waiting().find(|(_, place, _)| self.order == Order::Turns(Some(*place)));
+        let focus = focus.map(|(server, place, line)| (place, stage(server, line)));
+        let turn = |(server, place, line): (Server, Place, _)| {
+            let Stage { term, is_leaving } = stage(server, line);
+            let is_open_term = |stage: Stage| stage == Stage { term, is_leaving: false };
+            let turn = match focus {
+                _ if self.is_one_sequence => (!is_leaving).then_some(Turn::Usual)?,
+                Some((focus, _)) if !is_leaving && place == focus => Turn::Focus,
+                _ if !is_leaving => Turn::Usual,
+                // A server that joins the term of the others would otherwise stand still until that term is over.
+                _ if self.term(server) < term && earliest.is_some_and(is_open_term) => Turn::Usual,
+                Some((_, stage)) if is_open_term(stage) => Turn::Crash,
+                _ => return None,
+            };
+            Some((turn, place.line, server))
+        };
+        let mut turns = Vec::from_iter(self.waiting().filter_map(turn));
+        turns.sort_unstable();
+        turns
     }
 
     /// Makes the least progress that is possible while all servers wait: in the earliest term, and with guessed or
