@@ -98,13 +98,15 @@ fn trace(run: &ScopeReport<'_>, property: &Property) -> Option<String> {
 pub(super) fn checks_of_goals(judged: &NetworkRun, suite: &str, class: &str) -> Vec<Check> {
     let checks = judged.goals.iter().map(|goal| {
         let name = liveness::check_name(judged, goal);
+        let verdict = Exit::from(judged.verdict_on(goal));
+        let is_asked = goal.starts > 0 || verdict != Exit::Holds;
         Check {
             summary: match goal.outlook {
                 Outlook::Undecided(_) => liveness::headline(goal),
                 _ => goal.summary(),
             },
             evidence: goal.lasso.iter().map(|lasso| lasso_text(lasso, width())).collect(),
-            ..Check::new(suite, class, &name, Some(judged.verdict_on(goal).into()))
+            ..Check::new(suite, class, &name, is_asked.then_some(verdict))
         }
     });
     checks.collect()
