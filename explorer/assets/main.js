@@ -7,7 +7,7 @@ import { GraphPage } from './graph/page.js';
 import { columnsIn } from './history/data.js';
 import { HomePage } from './home/page.js';
 import { icon } from './common/icons.js';
-import { decode, fitsLink, linkOf, readRoute } from './common/links.js';
+import { decode, fitsAddress, linkContent, linkOf, onNewAddress, readRoute, setQuery } from './common/links.js';
 import { MeasurePage } from './measure-page.js';
 import { loadPlay } from './play/game.js';
 import { PlayPage } from './play/page.js';
@@ -21,15 +21,21 @@ import { Tabs, formQuery } from './trace/tabs.js';
 // The parts with which a result can begin. Each has a URL.
 const RESULT_KINDS = ['trace', 'history', 'measured', 'outcome'];
 
-// Content of the file that the visitor has opened. Its URL ends with /file, and is valid until the page is
-// reloaded.
-let opened = null;
+// Returns what the server keeps for a URL that goes on with `file` and a handle.
+function loadKept([, , handle]) {
+  return get(`/kept/${encodeURIComponent(handle)}`);
+}
+
+// Lets the server keep `content`, and returns the URL fragment that names it.
+async function keptAt(page, content) {
+  return `#/${page}/file/${(await post('/kept', content)).handle}`;
+}
 
 async function loadTrace(parts, form, original) {
   const query = formQuery(form);
   if (parts[0] === 'run') return get(`/runs/${encodeURIComponent(parts[1])}/traces/${encodeURIComponent(parts[2])}${query}`);
   if (parts[0] === 'path') {
-    const { remarks, ...path } = await decode(parts[1] ?? '');
+    const { remarks, ...path } = await (parts[1] === 'file' ? loadKept(parts) : decode(parts[1] ?? ''));
     // Another form has other rows.
     return { ...await post(`/traces/follow${query}`, path), remarks: query ? undefined : remarks };
   }
@@ -41,7 +47,7 @@ async function loadTrace(parts, form, original) {
 // Loads all parts of a result, and begins with the one that the URL names.
 async function loadResult(route, content) {
   const [kind, source] = route.parts;
-  if (!content?.[kind]) throw new Error(`no ${kind} is open at this URL; after a reload, a file has to be opened again`);
+  if (!content?.[kind]) throw new Error(`no ${kind} is open at this URL`);
   const ofTrace = content.trace && await loadTabs(route, content.trace);
   const columns = content.history && await columnsFor(content.history);
   return { kind: 'result', content: { ...content, kind }, ...ofTrace, columns, isLasting: source !== 'file' };
@@ -49,13 +55,13 @@ async function loadResult(route, content) {
 
 // Loads the trace, and the branches of it that the URL names. If a branch can no longer be followed, shows
 // the trace without branches, and a notice.
-async function loadTabs({ parts, query }, original) {
-  const tabs = new Tabs((form) => loadTrace(parts, form, original));
+async function loadTabs({ parts, query }, original, tabs = new Tabs((form) => loadTrace(parts, form, original))) {
   const wanted = placeIn(query);
   try {
     await tabs.add(query.getAll('b'));
     wanted.forms.forEach((one) => tabs.remember(one));
     await tabs.trace(wanted.here.id, wanted.here.form);
+    tabs.remember(wanted.here);
     if (wanted.other) await tabs.trace(wanted.other.id, wanted.other.form);
     return { tabs, first: wanted };
   } catch (error) {
@@ -89,7 +95,7 @@ async function loadPage(route) {
   const [page] = route.parts;
   if (page === 'run' || page === 'path') return { kind: 'result', content: { kind: 'trace' }, ...await loadTabs(route) };
   if (page === 'scenario') return loadScenario(route);
-  if (RESULT_KINDS.includes(page)) return loadResult(route, route.parts[1] === 'file' ? opened : await get('/opened?brief=1'));
+  if (RESULT_KINDS.includes(page)) return loadResult(route, await (route.parts[1] === 'file' ? loadKept(route.parts) : get('/opened?brief=1')));
   if (page === 'play') return { kind: 'play', setup: await loadPlay(route) };
   if (page === 'graph') return { kind: 'graph', data: await post('/graph', await decode(route.parts[1] ?? '')), start: placeIn(route.query).row };
   if (page === 'measure') return { kind: 'measure', models: await get('/models'), wanted: { protocol: route.parts[1], experiment: route.parts[2], query: route.query } };
@@ -103,49 +109,53 @@ async function loadPage(route) {
   return { kind: 'home', wanted: what.start ? { ...what.start, network: what.network } : null };
 }
 
+// Shows another view of the result that is loaded already. Branches that were opened in the meantime stay open.
+async function loadView(route, page) {
+  if (!page.tabs) return page;
+  const view = await loadTabs(route, null, page.tabs);
+  if (!view.first.notice) setQuery({ b: page.tabs.codes });
+  return { ...page, ...view };
+}
+
 async function openTrace(trace) {
-  opened = { kind: 'trace', trace };
   const whole = new Trace(trace);
-  location.hash = fitsLink(whole) && !whole.observed ? await linkOf(whole, whole.violation ?? 0) : '#/trace/file';
+  const row = whole.violation ?? 0;
+  if (whole.observed) await openResult({ kind: 'trace', trace });
+  else location.hash = fitsAddress(whole) ? await linkOf(whole, row) : `${await keptAt('path', linkContent(whole))}?at=${row}`;
 }
 
-function openResult(content) {
-  opened = content;
-  location.hash = `#/${content.kind}/file`;
+async function openResult(content) {
+  location.hash = await keptAt(content.kind, content);
 }
 
-// Returns the part of the URL that names the shown trace or history. A change of this part loads the page
-// again; a change of the position within a trace does not.
-function address() {
-  const { parts, query } = readRoute(location.hash);
-  if (parts[0] === 'play') return location.hash;
-  return `${parts.join('/')}?${parts[0] === 'history' ? query.get('op') ?? '' : ''}`;
+// Returns the part of the URL that names what is shown, without the parameters of the view.
+function subjectOfAddress() {
+  return readRoute(location.hash).parts.join('/');
 }
 
-/** Loads and shows the page that the URL names. */
+/** Loads and shows the page that the URL names. Each new URL starts the page anew, so that no state outlives it. */
 function App() {
   const [state, setState] = useState({ page: null, error: null, key: null });
   useEffect(() => {
-    let latest = null;
+    let latest = 0;
+    let result = null;
     const load = async () => {
-      const key = address();
-      if (key === latest) return;
-      latest = key;
+      latest += 1;
+      const key = latest;
+      const route = readRoute(location.hash);
       try {
-        const page = await loadPage(readRoute(location.hash));
+        const page = await (result?.subject === subjectOfAddress() ? loadView(route, result.page) : loadPage(route));
         if (key !== latest) return;
-        if (page.address) {
-          history.replaceState(null, '', page.address);
-          latest = address();
-        }
-        setState({ page, error: null, key });
+        const { address, ...shown } = page;
+        if (address) history.replaceState(null, '', address);
+        result = page.kind === 'result' ? { subject: subjectOfAddress(), page: shown } : null;
+        setState({ page: shown, error: null, key });
       } catch (error) {
         if (key === latest) setState({ page: null, error, key });
       }
     };
     load();
-    addEventListener('hashchange', load);
-    return () => removeEventListener('hashchange', load);
+    return onNewAddress(load);
   }, []);
   const { page, error, key } = state;
   // The page of a trace sets the title itself, because it depends on the selected tab.
@@ -179,8 +189,10 @@ function Problem({ error }) {
 
 /** The page of a report. All data is in the file, so it sends no requests. */
 function Report({ content }) {
+  const [visit, setVisit] = useState(0);
+  useEffect(() => onNewAddress(() => setVisit((number) => number + 1)), []);
   const { query } = readRoute(location.hash);
-  return html`<${ResultPage} content=${content} tabs=${content.trace && tabsOf(content.trace)} isLasting=${true} first=${{ ...placeIn(query), here: { id: 0, form: 'found' } }} hasServer=${false} />`;
+  return html`<${ResultPage} key=${visit} content=${content} tabs=${content.trace && tabsOf(content.trace)} isLasting=${true} first=${{ ...placeIn(query), here: { id: 0, form: 'found' }, other: null }} hasServer=${false} />`;
 }
 
 function begin() {

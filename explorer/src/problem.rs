@@ -79,9 +79,17 @@ impl Problem {
             Problem::Unknown { nearest: Some(nearest), .. } => {
                 Some(format!("did you mean `{nearest}`?"))
             }
-            Problem::Unknown { what: "recording" | "stored trace" | "run", .. } => {
+            Problem::Unknown { what: "recording", .. } => Some(
+                "The server was restarted, or no longer keeps it. Reload the page, or open the file again."
+                    .to_owned(),
+            ),
+            Problem::Unknown { what: "stored trace" | "run", .. } => {
                 Some("The server was restarted, or no longer keeps it. Reload the page.".to_owned())
             }
+            Problem::Unknown { what: "opened file", .. } => Some(
+                "The server was restarted, or no longer keeps it. The file has to be opened again."
+                    .to_owned(),
+            ),
             Problem::Path(WalkError::Impossible { possible, .. }) if !possible.is_empty() => {
                 Some(format!("events that are possible at this step: {}", possible.join("; ")))
             }

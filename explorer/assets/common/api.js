@@ -82,15 +82,20 @@ export function watchServer(onChange) {
   return () => clearInterval(timer);
 }
 
-/** Follows the progress of a check, until it ends or the returned function is called. Calls `onLost` if the server does
- * not know the check any more. */
+/** Follows the progress of a check, until it ends or the returned function is called. Calls `onLost` if the server has
+ * ended, or does not know the check any more. */
 export function followRun(id, onProgress, onFinished, onLost) {
-  const source = new EventSource(`/api/v1/runs/${encodeURIComponent(id)}/events`);
+  const path = `/runs/${encodeURIComponent(id)}`;
+  const source = new EventSource(`/api/v1${path}/events`);
   source.addEventListener('progress', (event) => onProgress(JSON.parse(event.data)));
   source.addEventListener('finished', (event) => {
     source.close();
     onFinished(JSON.parse(event.data));
   });
-  source.addEventListener('error', () => source.readyState === EventSource.CLOSED && onLost());
+  // If only the stream has broken, the browser connects again.
+  source.addEventListener('error', () => get(path).catch(() => {
+    source.close();
+    onLost();
+  }));
   return () => source.close();
 }

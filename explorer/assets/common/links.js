@@ -9,6 +9,14 @@ export function fitsLink(trace) {
   return trace.steps.length <= MOST_STEPS;
 }
 
+// Largest number of steps in the URL of the page itself, which nobody has to paste: those of the longest game.
+const MOST_STEPS_IN_ADDRESS = 2000;
+
+/** Whether a trace is short enough for the URL of its page. */
+export function fitsAddress(trace) {
+  return trace.path().length <= MOST_STEPS_IN_ADDRESS;
+}
+
 /** Returns the URL fragment that opens this trace at a row. */
 export async function linkOf(trace, row) {
   const code = await encode(linkContent(trace));
@@ -84,6 +92,18 @@ export function setQuery(changes, isNew = false) {
   }
   const all = unwritten?.path === path ? { ...unwritten.changes, ...changes } : changes;
   unwritten = { path, changes: all, timer: setTimeout(writeQuery, WRITTEN_AFTER) };
+}
+
+/** Calls `handler` whenever the URL changes by a link, by Back or by typing, until the returned function is called. */
+export function onNewAddress(handler) {
+  const listen = () => {
+    // Parameters that are not written yet belong to the previous URL.
+    clearTimeout(unwritten?.timer);
+    unwritten = null;
+    handler();
+  };
+  addEventListener('hashchange', listen);
+  return () => removeEventListener('hashchange', listen);
 }
 
 function writeQuery() {

@@ -89,7 +89,7 @@ export function rowOffsets(trace, width, hidden = null) {
     const changes = trace.hasChanges ? shorten(changesOf(trace, row), LABEL_MOST) : '';
     const more = changes ? Math.min(MOST_CHANGES_LINES, linesOf(changes, room, 12)) : 0;
     const culprits = shorten(culpritsOf(trace, row), LABEL_MOST);
-    const named = culprits ? linesOf(culprits, room - CULPRIT_ICON, 12) : 0;
+    const named = culprits ? linesOf(culprits, room - CULPRIT_ICON, 12, 600) : 0;
     const loop = trace.loop?.first === row - 1 ? linesOf(LOOP_BEGINS, room, 13, 600) : 0;
     const note = trace.note(row) ? linesOf(trace.note(row), room - NOTE_INDENT, 13) : 0;
     const text = (lines + loop + note) * LABEL_LINE + (more + named) * CHANGES_LINE;

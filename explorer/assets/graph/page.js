@@ -113,7 +113,7 @@ function StateOfGraph({ graph, selected, select }) {
     let isLatest = true;
     const path = graph.path(selected);
     encode(path).then((code) => { if (isLatest) setLink(`#/path/${code}?at=${graph.data.prefix_steps + graph.states[selected].level}`); });
-    post('/explore', path).then(({ state }) => { if (isLatest) setKnown({ selected, state }); }, () => {});
+    post('/explore', path).then(({ state }) => { if (isLatest) setKnown({ selected, state }); }, (error) => { if (isLatest) setKnown({ selected, error }); });
     return () => { isLatest = false; };
   }, [selected]);
   const { level, violates, action } = graph.states[selected];
@@ -124,7 +124,8 @@ function StateOfGraph({ graph, selected, select }) {
       ${violates.map((name) => html`<p class="breaks" key=${name}>${icon('flag')} breaks <strong>${label(name, 120)}</strong></p>`)}
       ${link && level > 0 && html`<p><a class="text-button" href=${link}>${icon('branch')} open the path: ${plural(level, 'step')}</a></p>`}
     </section>
-    ${known.selected === selected && html`<section class="panel" aria-labelledby="actors-title"><div class="panel-head"><h2 id="actors-title">Actors</h2></div><div class="cards">${known.state.actors.map((actor) => html`<article class=${classes('card', actor.crashed && 'crashed')} key=${actor.name}><h3>${label(actor.name, 60)}</h3>
+    ${known.selected === selected && known.error && html`<p class="panel problem" role="alert">The actors of this state cannot be shown: ${label(known.error.message)}</p>`}
+    ${known.selected === selected && known.state && html`<section class="panel" aria-labelledby="actors-title"><div class="panel-head"><h2 id="actors-title">Actors</h2></div><div class="cards">${known.state.actors.map((actor) => html`<article class=${classes('card', actor.crashed && 'crashed')} key=${actor.name}><h3>${label(actor.name, 60)}</h3>
       ${actor.crashed ? html`<span class="badge bad">${icon('cross')} crashed</span>` : html`<dl>${cardFields(actor).map(([name, text]) => html`<div key=${name}><dt>${label(name, 60)}</dt><dd>${label(text, 300)}</dd></div>`)}</dl>`}</article>`)}</div></section>`}
     <section class="panel" aria-labelledby="leaving-title"><div class="panel-head"><h2 id="leaving-title">Leads to</h2><span class="quiet">${plural(leaving.length, 'event')}</span></div>
       <ul class="next">${leaving.slice(0, MOST_EVENTS_LISTED).map(([to, event], index) => html`<li key=${index}><button type="button" class="plain" onClick=${() => select(to)}>${icon('next')}<span class="event">${label(event, 400)}</span><span class="quiet">state ${count(to)}</span></button></li>`)}</ul>

@@ -12,6 +12,8 @@ const MOST_ROWS_AT_FIRST = 8;
 const FIRST_OF_KEY = 40;
 // Largest number of operations of a core that the page opens on. These are the last ones.
 const MOST_CENTRAL = 40;
+// Largest share of the chart that lies before the first or after the last event: room for the label of an operation.
+const WIDEST_MARGIN = 0.15;
 
 /** Name of a key that stands for all operations without a key. No real key has an empty name. If null is
  * selected instead of a key, all operations are shown. */
@@ -48,12 +50,20 @@ export class HistoryData {
     this.last = Math.max(lastMoment(this), ...found);
     this.rows = rowsOf(this.process, order.length);
     this.lives = order.map((_, process) => this.lifeOf(process));
+    // For each key with a contradiction, its `core` and `explanation`.
     this.cores = new Map();
     // For each key whose states are loaded, the states with their order.
     this.states = new Map();
-    this.showCore(data.core, data.explanation);
+    // For each key that the visitor has had judged, the answer of the server. A report has these in `judged`.
+    this.judged = new Map();
+    for (const verdict of data.judged ?? []) this.takeVerdict(verdict);
+    if (data.core) this.cores.set(this.byId(data.core.operations[0])?.key, data);
+    // The examples that the chart can mark for transactions. The first one gives the verdict.
+    this.anomalies = this.hasTransactions && data.core ? [data, ...data.further ?? []] : [];
+    this.showCore(data);
     // The broken guarantee that the chart marks in place of the core. Each has its own A and B.
-    this.finding = this.core.length > 0 && !this.breaksGuarantee ? null : this.findings[0] ?? null;
+    this.firstFinding = this.core.length > 0 && !this.breaksGuarantee ? null : this.findings[0] ?? null;
+    this.finding = this.firstFinding;
   }
 
   /** Whether the verdict is about a guarantee of the store, and not about a level. */
@@ -64,6 +74,11 @@ export class HistoryData {
   /** The operations that have letters in the chart. */
   get marked() {
     return this.finding?.operations ?? this.core;
+  }
+
+  /** Whether operations of the recording are missing, as in the report of a large one. */
+  get isPartial() {
+    return !this.handle && this.data.omitted > 0;
   }
 
   /** Returns the row of the marked finding that is about an operation, if there is one. */
@@ -108,9 +123,11 @@ export class HistoryData {
     for (const { id, label, function: name, recorded } of views) Object.assign(this.byId(id), { label, function: name, recorded });
   }
 
-  /** Marks the operations that contradict each other, as `this.core`. If there are too many to be read, marks those
-   * that the explanation names instead; operations that play one role in it share a letter. */
-  showCore(core, explanation) {
+  /** Marks the operations of a violation that contradict each other, as `this.core`. If there are too many to be read,
+   * marks those that the explanation names instead; operations that play one role in it share a letter. */
+  showCore(violation) {
+    const { core, explanation } = violation;
+    this.violation = violation;
     for (const one of this.core ?? []) one.core = false;
     const known = (ids) => ids.map((id) => this.byId(id)).filter(Boolean);
     this.finding = null;
@@ -128,7 +145,6 @@ export class HistoryData {
     const lastOf = ({ operations }) => operations.slice(-1).filter((one) => operations.length === 1 || one.return !== null);
     this.central = this.isFolded ? this.groups.flatMap(lastOf) : this.core.slice(-MOST_CENTRAL);
     this.ofCore = new Set(this.central.map((one) => one.process));
-    if (core) this.cores.set(this.core[0]?.key, [core, explanation]);
   }
 
   /** The operations of the whole core, as far as the page has them. */
@@ -137,12 +153,14 @@ export class HistoryData {
   }
 
   /** Stores the verdict of the server for a single key. */
-  takeVerdict({ key: name, verdict, reason, core, explanation, orders }) {
+  takeVerdict(answer) {
+    const { key: name, verdict, reason, core, orders } = answer;
     const key = name ?? NO_KEY;
     const of = this.data.keys.find((one) => one.key === key);
     Object.assign(of, { verdict: spaced(verdict), reason });
     if (orders && !this.states.has(key)) this.takeOrders(key, orders);
-    if (core) this.showCore(core, explanation);
+    if (core) this.cores.set(key, answer);
+    this.judged.set(key, answer);
   }
 
   /** Stores the states of a key. Their order replaces the known one, so that the chart agrees with the states. */
@@ -180,6 +198,13 @@ export class HistoryData {
   get whole() {
     const span = Math.max(1e-9, this.last - this.begin);
     return [this.begin - span * 0.01, this.last + span * 0.03];
+  }
+
+  /** Returns the time within which a window of this length has to lie. A short window gets short margins, in which it
+   * cannot get lost. */
+  boundsFor(length) {
+    const [begin, end] = this.whole;
+    return [Math.max(begin, this.begin - length * WIDEST_MARGIN), Math.min(end, this.last + length * WIDEST_MARGIN)];
   }
 
   /** The calls and returns of the marked finding or of the core. */
@@ -268,6 +293,12 @@ export class HistoryData {
   firstAt([from, to]) {
     const place = firstIn(this.call, (call) => call >= from);
     return this.at(this.call[place] <= to ? place : 0);
+  }
+
+  /** Returns the first (`way` 1) or last (-1) operation on a key, or on any key for null. */
+  outermost(key, way) {
+    if (key === null) return this.at(way > 0 ? 0 : this.count - 1);
+    return this.at(way > 0 ? this.key.indexOf(this.numberOf(key)) : this.key.lastIndexOf(this.numberOf(key)));
   }
 
   /** Returns the next (`way` 1) or previous (-1) operation of the same process, or the operation itself if

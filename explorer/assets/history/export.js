@@ -1,12 +1,13 @@
 // Exports a history: as a recording, as a picture, as text, or only the operations that contradict each
 // other.
 
-import { post } from '../common/api.js';
 import { outcomeLines } from '../common/outcome.js';
-import { NO_KEY, firstIn } from './data.js';
+import { NO_KEY } from './data.js';
+import { idsForReport } from './report-part.js';
+import { learnMissingWords, learnWords } from './requests.js';
 import { drawHistory } from './svg-export.js';
 import { fileNames, plural } from '../common/text.js';
-import { save } from '../trace/export.js';
+import { exportName, save } from '../trace/export.js';
 
 // Largest number of operations in an exported recording.
 const MOST_WRITTEN = 50_000;
@@ -31,7 +32,7 @@ export function historyFormats(history, view, hasServer) {
 // the selected key. Any smaller part could have another verdict than the whole recording. Returns null if the
 // selected key has too many operations as well.
 function judgedAlone(history, { key }) {
-  if (!history.handle && history.data.omitted > 0) return null;
+  if (history.isPartial) return null;
   if (history.count <= MOST_WRITTEN) return history.count;
   const ofKey = key === null ? Infinity : history.data.keys[history.numberOf(key)].operations;
   return ofKey <= MOST_WRITTEN ? ofKey : null;
@@ -42,37 +43,31 @@ function placesJudgedAlone(history, { key }) {
   return history.count <= MOST_WRITTEN ? all : all.filter((place) => history.key[place] === history.numberOf(key));
 }
 
-// Selects the operations for a report: all of them if they are few enough. Otherwise, the operations on the
-// selected key, beginning at the time that the chart shows.
-function writtenPlaces(history, { key, window: [from] }) {
-  if (history.count <= MOST_WRITTEN) return Array.from({ length: history.count }, (_, place) => place);
-  const wanted = key === null ? null : history.numberOf(key);
-  const places = [];
-  for (let place = firstIn(history.call, (call) => call >= from); place < history.count && places.length < MOST_WRITTEN; place += 1) {
-    if (wanted === null || history.key[place] === wanted) places.push(place);
-  }
-  return places;
-}
-
 /** Creates the file of a format and starts its download. */
 export async function exportHistory(history, view, format, { outcome, asReport }) {
-  const stem = (history.data.file ?? 'history').split(/[/,]/).pop().replace(/\.(jsonl?|edn|log|gz)\b/g, '').replace(/[^A-Za-z0-9-]+/g, '-').slice(0, 60) || 'history';
+  const stem = exportName((history.data.file ?? '').split(', ')[0]) || 'history';
   if (format === 'html') save(`${stem}.html`, 'text/html', await asReport(view));
-  else if (format === 'text') save(`${stem}.txt`, 'text/plain', reasonOf(history, outcome));
-  else if (format === 'svg') save(`${stem}.svg`, 'image/svg+xml', drawHistory(history, view, outcome?.headline ?? historyTitle(history)));
+  else if (format === 'text') save(`${stem}.txt`, 'text/plain', await withAllWords(history, () => reasonOf(history, outcome)));
+  else if (format === 'svg') save(`${stem}.svg`, 'image/svg+xml', await withAllWords(history, () => drawHistory(history, view, outcome?.headline ?? historyTitle(history))));
   else if (format === 'core') save(`${stem}-core.jsonl`, 'application/jsonl', await recordingOf(history, history.contradicting, []));
   else save(`${stem}.jsonl`, 'application/jsonl', await recordingOf(history, placesJudgedAlone(history, view).map((place) => history.at(place)), history.data.recorded.faults));
 }
 
-/** Returns the history for a report. Of a large recording, it has only as many operations as a report may have. */
+// Returns the text that `write` makes. A first call finds out which descriptions have to be loaded for it.
+async function withAllWords(history, write) {
+  write();
+  await learnMissingWords(history);
+  return write();
+}
+
+/** Returns the history for a report, with the verdicts on all keys that were judged. Of a large recording, it has only
+ * as many operations as a report may have. */
 export async function historyForReport(history, view) {
-  let shown = { ...history.original, states: [...history.states.values()] };
-  if (history.handle) {
-    const ids = [...new Set([...history.core.map((one) => one.id), ...history.findings.flatMap(({ letters }) => [...letters.keys()]), ...writtenPlaces(history, view).map((place) => history.id[place])])];
-    const { operations } = await post(`/histories/${encodeURIComponent(history.handle)}/operations`, { ids: ids.slice(0, MOST_WRITTEN) });
-    shown = { ...shown, operations, omitted: history.count - operations.length };
-  }
-  return { ...shown, handle: null };
+  const shown = { ...history.original, handle: null, states: [...history.states.values()], judged: [...history.judged.values()] };
+  if (!history.handle) return shown;
+  const ids = idsForReport(history, view, MOST_WRITTEN);
+  const items = Object.fromEntries(ids.filter((id) => history.items?.[id]).map((id) => [id, history.items[id]]));
+  return { ...shown, operations: await learnWords(history, ids), omitted: history.count - ids.length, items };
 }
 
 function reasonOf(history, outcome) {
@@ -88,6 +83,10 @@ function reasonOf(history, outcome) {
   for (const { guarantee, rows, sentence } of history.findings) {
     lines.push('', `Breaks ${guarantee}:`, ...rows.map((row) => `  ${row.letter}  ${row.text} (${row.whereabouts})`), `  ${sentence}`);
   }
+  const others = history.anomalies.filter((one) => one !== history.violation);
+  if (others.length > 0) lines.push('', 'Further anomalies:', ...others.map(({ explanation }) => `  ${explanation.sentence}`));
+  const judged = history.judged.size > 0 ? history.data.keys.filter((one) => history.judged.has(one.key) || history.cores.has(one.key)) : [];
+  if (judged.length > 0) lines.push('', 'Keys that were judged:', ...judged.map((one) => `  ${one.key || 'no key'}: ${one.verdict}`));
   return `${lines.join('\n')}\n`;
 }
 
@@ -99,11 +98,4 @@ async function recordingOf(history, operations, faults) {
   await learnWords(history, operations.filter((one) => one.recorded === null).map((one) => one.id));
   const inFile = [...operations].sort((one, other) => one.id - other.id);
   return [history.data.recorded.header, ...faults, ...inFile.map((one) => one.recorded)].map((line) => `${line}\n`).join('');
-}
-
-/** Loads the descriptions of these operations from the server. */
-export async function learnWords(history, ids) {
-  if (!ids.length || !history.handle) return;
-  const { operations } = await post(`/histories/${encodeURIComponent(history.handle)}/operations`, { ids });
-  history.learn(operations);
 }

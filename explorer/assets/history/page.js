@@ -1,16 +1,17 @@
 // The page of a recorded history: the verdict, the chart, and the explanation of a contradiction.
 
 import { html, useEffect, useKeys, useMemo, useRef, useState } from '../common/preact-helpers.js';
-import { get, post } from '../common/api.js';
 import { ExportMenu, HelpDialog, Notice, ShareDialog, TopBar, toggleTheme } from '../common/dialogs.js';
+import { linkToOperation, markNamed, useLook } from './address.js';
 import { HistoryChart, zoomed } from './chart.js';
 import { NO_KEY, endOf, firstIn } from './data.js';
-import { exportHistory, historyFormats, learnWords } from './export.js';
+import { exportHistory, historyFormats } from './export.js';
 import { FaultsPanel } from './faults.js';
 import { KeysPanel } from './key-list.js';
 import { LatencyPlot } from './latency.js';
 import { LeadersPanel, LogsPanel } from './leaders.js';
-import { CorePanel, GuaranteesPanel, LevelsPanel, OperationPanel } from './panels.js';
+import { AnomaliesPanel, CorePanel, GuaranteesPanel, LevelsPanel, OperationPanel } from './panels.js';
+import { judgeKey, useServerSearch, useWords } from './requests.js';
 import { placesOf, timeIn } from './search.js';
 import { States } from './states.js';
 import { HistoryVerdict } from './verdict.js';
@@ -22,34 +23,94 @@ import { count, label, moment, plural, shorten } from '../common/text.js';
 const NEIGHBOURS = 100;
 
 /** The page of a history. `result` has the outcome and the other parts of the recording. `look` contains the display
- * settings from the URL. `isLasting` says whether a reload of the URL will open this recording again. */
+ * settings from the URL. `isLasting` is false for an upload, which the server does not keep for ever. */
 export function HistoryPage({ history, result, look, hasServer, isLasting }) {
-  const { data, finding } = history;
-  const start = look.op;
-  const [named] = useState(() => (start === null ? null : history.byId(Number(start)) ?? null));
+  const { data } = history;
+  const page = { ...useHistoryView(history, look), result, hasServer, isLasting };
+  const { view, window, move, selected, select, hasStates, notice, setNotice, dialog, setDialog, refresh, failed } = page;
+  const judgeOne = useJudging({ ...page, look });
+  const judge = async (key) => {
+    if (!await judgeOne(key)) return;
+    setNotice(null);
+    page.setKey(key);
+    setQuery({ judged: [...new Set([...look.judged, ...history.judged.keys()])] });
+  };
+  const take = (format) => exportHistory(history, view, format, result).catch(failed('The export failed'));
+  const selectInCore = (operation) => {
+    history.finding = null;
+    select(operation);
+  };
+  const warnings = (data.warnings ?? []).map(textOf);
+  useKeys((pressed) => historyKey(pressed, page));
+  return html`
+    <${TopBar} place="a recorded history" hasServer=${hasServer} help=${() => setDialog('help')}>
+      <button type="button" class="text-button" title="A link to the operation (s)" onClick=${() => shareOperation(page)}>${icon('share')} <span class="wide-only">Share</span><span class="sr narrow-only">Share</span></button>
+      <${ExportMenu} formats=${historyFormats(history, view, hasServer)} take=${take} />
+    <//>
+    ${notice && html`<${Notice} ...${notice} close=${() => setNotice(null)} />`}
+    <main class="history-page">
+      <${HistoryVerdict} history=${history} result=${result} select=${selectInCore} />
+      ${warnings.length > 0 && html`<${Notice} kind="warning" text=${warnings.map((text) => label(text, 600))} />`}
+      <${Tools} page=${page} />
+      <div class="split history-split">
+        <section class="diagram-side" aria-label="Operations">
+          <${Overview} history=${history} window=${window} move=${move} />
+          ${history.leaders.apart && html`<p class="rows-bar apart">The leaders have their own time axis: ${history.leaders.apart}.</p>`}
+          <${RowsBar} page=${page} view=${view} />
+          <${HistoryChart} history=${history} view=${view} move=${move} select=${select}
+            above=${(axis) => data.latency && html`<${LatencyPlot} history=${history} ...${axis} move=${move} goTo=${(time) => goToTime(page, time)} />`} />
+        </section>
+        <div class="inspector" tabindex="0" role="region" aria-label="Details">
+          <${CorePanel} history=${history} view=${view} select=${selectInCore} toCore=${() => toCore(page)} />
+          <${LogsPanel} result=${result} />
+          <${GuaranteesPanel} history=${history} outcome=${result.outcome} show=${(one, operation) => toFinding(page, one, operation)} />
+          ${history.hasTransactions && html`<${LevelsPanel} levels=${data.weaker} />`}
+          <${AnomaliesPanel} history=${history} show=${(one) => toAnomaly(page, one)} />
+          <${OperationPanel} history=${history} operation=${selected}>
+            ${selected && !history.hasTransactions && !history.isCounted && html`<${States} history=${history} operation=${selected} isOn=${hasStates} toggle=${() => page.setStates(!hasStates)} select=${select} refresh=${refresh} />`}
+          <//>
+          <${FaultsPanel} history=${history} window=${window} />
+          <${LeadersPanel} history=${history} window=${window} />
+          <${KeysPanel} keys=${history.data.keys} value=${view.key} setKey=${page.setKey} judge=${judgeOne && judge} />
+        </div>
+      </div>
+    </main>
+    <p class="sr" role="status">${selected ? `${shorten(history.told(selected), 200)}, process ${shorten(history.data.processes[selected.process]?.name ?? '', 60)}` : ''}</p>
+    ${dialog === 'help' && html`<${HelpDialog} close=${() => setDialog(null)} />`}
+    ${dialog?.share && html`<${ShareDialog} ...${dialog.share} close=${() => setDialog(null)} />`}`;
+}
+
+// Returns the state of the page with the functions that change it. It begins as `look` says, and is kept in the URL.
+function useHistoryView(history, look) {
+  const [named] = useState(() => {
+    markNamed(history, look.marked);
+    return look.op === null ? null : history.byId(Number(look.op)) ?? null;
+  });
+  const { finding } = history;
   const [window, setWindow] = useState(() => (look.window ? within(look.window, history) : named && !history.marked.includes(named) ? around(named, history.opening, history) : history.opening));
   const [selected, setSelectedOnly] = useState(named ?? (finding ? finding.operations.at(-1) : history.unordered));
   const [key, setKey] = useState(() => (history.keys.includes(look.key) ? look.key : look.isEveryKey || finding ? null : history.keyOf(named ?? history.core[0])));
   const [isAll, setAll] = useState(look.isAll || !history.isCrowded);
   const [sought, setSought] = useState(0);
   const [query, setWanted] = useState(look.text);
+  const [hasStates, setStates] = useState(look.hasStates);
   const [dialog, setDialog] = useState(null);
-  const [notice, setNotice] = useState(start !== null && !named ? { kind: 'bad', text: `The link names operation ${shorten(String(start), 40)}, which ${history.data.omitted > 0 && !history.handle ? 'this page does not have' : 'is not in this recording'}.` } : null);
+  const [notice, setNotice] = useState(look.op !== null && !named ? { kind: 'bad', text: `The link names operation ${shorten(look.op, 40)}, which ${history.isPartial ? 'this page does not have' : 'is not in this recording'}.` } : null);
+  const failed = (what) => (error) => setNotice({ kind: 'bad', text: `${what}: ${error.message}`, hint: error.hint });
   const search = useRef(null);
+  const [, setVersion] = useState(0);
+  const refresh = () => setVersion((number) => number + 1);
+  useWords(history, refresh, failed('The operations cannot be described'));
+  const worded = useServerSearch(history, query, failed('The search failed'));
+  const found = useMemo(() => placesOf(history, query, worded.ids), [query, worded.ids, history.marked]);
+  const shown = useMemo(() => shownOf(history, { window, key, selected }, isAll), [window, key, selected, isAll, history.marked]);
+  const view = { window, selected, key, numbers: finding?.letters ?? history.letters, shown, sought, refresh, found: useMemo(() => new Set(found), [found]) };
+  const move = (to) => setWindow(within(to, history));
   const setSelected = (operation) => {
     setSelectedOnly(operation);
     setSought((times) => times + 1);
     setQuery({ op: operation.id });
   };
-  const [, setVersion] = useState(0);
-  const refresh = () => setVersion((number) => number + 1);
-  const [hasStates, setStates] = useState(look.hasStates);
-  const worded = useWords(history, query, refresh);
-  const isSearching = worded === 'asked for';
-  const found = useMemo(() => placesOf(history, query, isSearching ? [] : worded), [query, worded]);
-  const shown = useMemo(() => shownOf(history, { window, key, selected }, isAll), [window, key, selected, isAll, history.marked]);
-  const view = { window, selected, key, numbers: finding?.letters ?? history.letters, shown, sought, refresh, found: useMemo(() => new Set(found), [found]) };
-  const move = (to) => setWindow(within(to, history));
   const select = (operation) => {
     if (!operation) return;
     setSelected(operation);
@@ -66,7 +127,7 @@ export function HistoryPage({ history, result, look, hasServer, isLasting }) {
       setNotice({ kind: 'info', text: 'This page contains only part of the recording, and no operation on the chosen key.' });
       return;
     }
-    if (history.cores.has(wanted)) history.showCore(...history.cores.get(wanted));
+    if (history.cores.has(wanted)) history.showCore(history.cores.get(wanted));
     setKey(wanted);
     if (wanted === null) return;
     // Shows all processes. At first, the page may show only the processes of the contradiction, and perhaps
@@ -75,129 +136,36 @@ export function HistoryPage({ history, result, look, hasServer, isLasting }) {
     const time = history.timeOfKey(wanted, window);
     if (time) move(time);
   };
-  const judge = async (wanted) => {
-    try {
-      history.takeVerdict(await post(`/histories/${encodeURIComponent(history.handle ?? data.handle)}/judge`, { key: wanted === NO_KEY ? null : wanted }));
-      chooseKey(wanted);
-      setNotice(null);
+  useLook(history, { window, key, isAll, query, hasStates });
+  return {
+    history, view, window, move, selected, select, setSelected, setKey: chooseKey, isAll, showAll, hasStates, setStates, refresh,
+    search, query, setWanted, found, searchStatus: worded.status, dialog, setDialog, notice, setNotice, failed,
+  };
+}
+
+// Has the keys judged that the URL names, and then marks the violation that it names. Returns a function that has one
+// more key judged and says whether that has worked, or null without a server.
+function useJudging({ history, look, hasServer, refresh, failed }) {
+  const canJudge = hasServer && Boolean(history.data.handle);
+  const judge = (key) => judgeKey(history, key).then(() => true, failed('The key could not be judged')).finally(refresh);
+  useEffect(() => {
+    const open = look.judged.filter((key) => canJudge && history.keys.includes(key) && !history.judged.has(key));
+    const judgeAll = async () => {
+      for (const key of open) if (!await judge(key)) return;
+      markNamed(history, look.marked);
       refresh();
-    } catch (error) {
-      setNotice({ kind: 'bad', text: `The key could not be judged: ${error.message}`, hint: error.hint });
-    }
-  };
-  useLook({ window, key, isAll, query, hasStates });
-  const page = { history, window, move, selected, select, setSelected, setKey: chooseKey, isAll, showAll, search, found, isSearching, query, setDialog, hasServer, isLasting };
-  const take = async (format) => {
-    try {
-      await exportHistory(history, view, format, result);
-    } catch (error) {
-      setNotice({ kind: 'bad', text: `The export failed: ${error.message}` });
-    }
-  };
-  const selectInCore = (operation) => {
-    history.finding = null;
-    select(operation);
-  };
-  const warnings = (data.warnings ?? []).map(textOf);
-  useKeys((pressed) => historyKey(pressed, page));
-  return html`
-    <${TopBar} place="a recorded history" hasServer=${hasServer} help=${() => setDialog('help')}>
-      <button type="button" class="text-button" title="A link to the operation (s)" onClick=${() => shareOperation(page)}>${icon('share')} <span class="wide-only">Share</span><span class="sr narrow-only">Share</span></button>
-      <${ExportMenu} formats=${historyFormats(history, view, hasServer)} take=${take} />
-    <//>
-    ${notice && html`<${Notice} ...${notice} close=${() => setNotice(null)} />`}
-    <main class="history-page">
-      <${HistoryVerdict} history=${history} result=${result} select=${selectInCore} />
-      ${warnings.length > 0 && html`<${Notice} kind="warning" text=${warnings.map((text) => label(text, 600))} />`}
-      <${Tools} page=${page} query=${query} setWanted=${setWanted} window=${window} />
-      <div class="split history-split">
-        <section class="diagram-side" aria-label="Operations">
-          <${Overview} history=${history} window=${window} move=${move} />
-          ${history.leaders.apart && html`<p class="rows-bar apart">The leaders have their own time axis: ${history.leaders.apart}.</p>`}
-          <${RowsBar} page=${page} view=${view} />
-          <${HistoryChart} history=${history} view=${view} move=${move} select=${select}
-            above=${(axis) => data.latency && html`<${LatencyPlot} history=${history} ...${axis} move=${move} goTo=${(time) => goToTime(page, time)} />`} />
-        </section>
-        <div class="inspector" tabindex="0" role="region" aria-label="Details">
-          <${CorePanel} history=${history} view=${view} select=${selectInCore} toCore=${() => toCore(page)} />
-          <${LogsPanel} result=${result} />
-          <${GuaranteesPanel} history=${history} outcome=${result.outcome} show=${(one, operation) => toFinding(page, one, operation)} />
-          ${history.hasTransactions && html`<${LevelsPanel} levels=${data.weaker} />`}
-          <${OperationPanel} history=${history} operation=${selected}>
-            ${selected && !history.hasTransactions && !history.isCounted && html`<${States} history=${history} operation=${selected} isOn=${hasStates} toggle=${() => setStates(!hasStates)} select=${select} refresh=${refresh} />`}
-          <//>
-          <${FaultsPanel} history=${history} window=${window} />
-          <${LeadersPanel} history=${history} window=${window} />
-          <${KeysPanel} keys=${history.data.keys} value=${key} setKey=${chooseKey} judge=${hasServer && data.handle ? judge : null} />
-        </div>
-      </div>
-    </main>
-    <p class="sr" role="status">${selected ? `${shorten(history.told(selected), 200)}, process ${shorten(history.data.processes[selected.process]?.name ?? '', 60)}` : ''}</p>
-    ${dialog === 'help' && html`<${HelpDialog} close=${() => setDialog(null)} />`}
-    ${dialog?.share && html`<${ShareDialog} ...${dialog.share} close=${() => setDialog(null)} />`}`;
-}
-
-/** Reads the display settings from the parameters of a URL. An empty `key` stands for operations without a
- * key. */
-export function historyLook(query) {
-  const window = ['from', 'to'].map((name) => Number(query.get(name)));
-  const isWindow = query.has('from') && window.every(Number.isFinite) && window[0] < window[1];
-  return { op: query.get('op'), window: isWindow ? window : null, key: query.get('key'), isEveryKey: query.has('keys'), isAll: query.has('all'), hasStates: query.has('states'), text: query.get('q') ?? '' };
-}
-
-// Writes the display settings into the URL whenever they change, so that a reload keeps them.
-function useLook({ window: [from, to], key, isAll, query, hasStates }) {
-  const isFirst = useRef(true);
-  useEffect(() => {
-    if (!isFirst.current) setQuery({ from: Number(from.toPrecision(14)), to: Number(to.toPrecision(14)), key, keys: key === null ? 'all' : null, all: isAll ? 1 : null, q: query || null, states: hasStates ? 1 : null });
-    isFirst.current = false;
-  }, [from, to, key, isAll, query, hasStates]);
-}
-
-// Loads the descriptions of the visible operations. If some descriptions are only on the server, also asks
-// the server which of them contain the searched text. Returns `asked for` while the server searches, and then
-// the ids of the operations that the server has found. Returns null if the page has all descriptions.
-function useWords(history, query, refresh) {
-  const [found, setFound] = useState(null);
-  useEffect(() => {
-    if (!history.unknown.size || !history.handle) return undefined;
-    const timer = setTimeout(async () => {
-      const ids = [...history.unknown];
-      history.unknown.clear();
-      await learnWords(history, ids).then(refresh, () => {});
-    }, 30);
-    return () => clearTimeout(timer);
-  });
-  useEffect(() => {
-    if (!history.handle) return undefined;
-    const text = query.trim();
-    setFound(text ? 'asked for' : []);
-    if (!text) return undefined;
-    const timer = setTimeout(async () => {
-      try {
-        setFound((await get(`/histories/${encodeURIComponent(history.handle)}/find?text=${encodeURIComponent(text)}`)).ids);
-      } catch {
-        // The server has not answered. Keys, processes and nodes are still found, because the page knows
-        // their names.
-        setFound([]);
-      }
-    }, 200);
-    return () => clearTimeout(timer);
-  }, [query]);
-  return found;
+    };
+    if (open.length > 0) judgeAll();
+  }, []);
+  return canJudge ? judge : null;
 }
 
 // Shares a link to the selected operation. The link does not contain the recording, which may be of any
 // size.
-function shareOperation({ history, selected, hasServer, isLasting, setDialog }) {
-  const whose = shorten(history.data.file ?? 'the recording', 200);
-  if (!isLasting) {
-    setDialog({ share: { problem: html`${label(whose, 200)} was opened only in this window, so no link can lead to it. To get a link, open the file with <code>quorate explore FILE</code>. To send the page to somebody else, write it as a file: <code>quorate validate FILE --report out.html</code>.` } });
-    return;
-  }
-  const link = new URL(`${hasServer ? '#/history' : '#/'}${selected ? `?op=${selected.id}` : ''}`, location.href).href;
+function shareOperation({ history, selected, result, hasServer, isLasting, setDialog }) {
+  const link = linkToOperation(history, selected, { hasServer, hasParts: Boolean(result.partsSwitch) });
   const about = hasServer
-    ? html`The link leads to ${selected ? 'the selected operation' : 'this page'}. It <strong>opens on this machine only</strong>, while <code>quorate explore</code> shows this recording on port ${location.port}. For somebody else, write the page as a file: <code>quorate validate FILE --report out.html</code>.`
+    ? html`The link leads to ${selected ? 'the selected operation' : 'this page'}. It <strong>opens on this machine only</strong>, while <code>quorate explore</code> ${isLasting ? 'shows this recording' : 'keeps this upload'} on port ${location.port}. For somebody else, write the page as a file: <code>quorate validate FILE --report out.html</code>.`
     : html`The link leads to ${selected ? 'the selected operation' : 'this page'} in this file. If you move the file, add the end of the link, from the # on, to its new address.`;
   setDialog({ share: { link, about } });
 }
@@ -209,9 +177,10 @@ function textOf(item) {
 // Moves a window of time so that it lies within the recording, and makes it longer if it is too short to be
 // shown.
 function within([from, to], history) {
-  const [begin, end] = history.whole;
-  const least = Math.max((end - begin) / 1e9, history.data.clock?.unit === 'ns' ? 1 : 0.5);
-  const length = Math.min(end - begin, Math.max(to - from, least));
+  const longest = history.whole[1] - history.whole[0];
+  const least = Math.max(longest / 1e9, history.data.clock?.unit === 'ns' ? 1 : 0.5);
+  const length = Math.min(longest, Math.max(to - from, least));
+  const [begin, end] = history.boundsFor(length);
   const start = Math.min(Math.max(begin, (from + to) / 2 - length / 2), end - length);
   return [start, start + length];
 }
@@ -235,6 +204,21 @@ function goToTime({ history: { whole, count: all }, window: [from, to], move, se
   setKey(null);
   showAll(true);
   move([time - half, time + half]);
+}
+
+// Shows the first (`way` 1) or last (-1) operations of the selected key. The processes of the core may do nothing then.
+function toEdge({ history, view: { key }, window: [from, to], move, showAll }, way) {
+  const operation = history.outermost(key, way);
+  if (!operation) return;
+  showAll(true);
+  const start = operation.call - (to - from) * (way > 0 ? 0.05 : 0.7);
+  move([start, start + to - from]);
+}
+
+function toAnomaly(page, anomaly) {
+  page.history.showCore(anomaly);
+  toCore(page);
+  document.querySelector('.core-panel .link-button').focus();
 }
 
 function toViolation(page) {
@@ -290,14 +274,14 @@ function neighbour({ history, selected, isAll }, way) {
 }
 
 function historyKey(key, page) {
-  const { window: [from, to], move, select, history } = page;
+  const { window: [from, to], move, select } = page;
   const way = (to - from) / 6;
   const actions = {
     j: () => select(neighbour(page, 1)), k: () => select(neighbour(page, -1)),
     n: () => select(match(page, 1)), N: () => select(match(page, -1)),
     ArrowRight: () => move([from + way, to + way]), ArrowLeft: () => move([from - way, to - way]),
     '+': () => move(zoomed([from, to], 0.6)), '=': () => move(zoomed([from, to], 0.6)), '-': () => move(zoomed([from, to], 1.6)),
-    Home: () => move([history.whole[0], history.whole[0] + to - from]), End: () => move([history.whole[1] - (to - from), history.whole[1]]),
+    Home: () => toEdge(page, 1), End: () => toEdge(page, -1),
     v: () => toViolation(page), s: () => shareOperation(page), '/': () => page.search.current?.focus(), t: toggleTheme, '?': () => page.setDialog('help'),
   };
   if (!actions[key]) return false;
@@ -305,8 +289,8 @@ function historyKey(key, page) {
   return true;
 }
 
-function Tools({ page, query, setWanted, window }) {
-  const { history, move, search, found, select, selected, isSearching } = page;
+function Tools({ page }) {
+  const { history, window, move, search, query, setWanted, select } = page;
   const { unit } = history.data.clock ?? {};
   const [from, to] = window;
   const onKeyDown = (event) => {
@@ -327,15 +311,16 @@ function Tools({ page, query, setWanted, window }) {
     </div>
     <span class="quiet window">${moment(Math.max(from, history.begin), unit, to - from, to)} to ${moment(to, unit, to - from, to)}</span>
     <label class="search">${icon('search')}<span class="sr">Search over operations</span><input ref=${search} type="search" placeholder="Search operations" value=${query} onInput=${(event) => setWanted(event.target.value)} onKeyDown=${onKeyDown} /></label>
-    ${query && html`<span class="quiet matches" role="status">${isSearching ? 'searching…' : matches(history, query, found, selected)}</span>`}
+    ${query && html`<span class="quiet matches" role="status">${matches(page)}</span>`}
   </div>`;
 }
 
-function matches(history, query, found, selected) {
+function matches({ history, query, found, selected, searchStatus }) {
   const time = timeIn(history, query);
   if (time !== null) return time > history.last ? 'after the end' : 'Enter: go to this time';
+  if (searchStatus !== 'done') return searchStatus === 'failed' ? 'the search failed' : 'searching…';
   const at = selected ? firstIn(found, (place) => place >= selected.place) : -1;
-  return `${selected && found[at] === selected.place ? `${count(at + 1)} of ` : ''}${plural(found.length, 'match', 'matches')}`;
+  return `${selected && found[at] === selected.place ? `${count(at + 1)} of ` : ''}${plural(found.length, 'match', 'matches')}${history.isPartial ? ' in this part' : ''}`;
 }
 
 // Says which processes have a row in the chart, if some are missing.

@@ -30,6 +30,18 @@ export function CorePanel({ history, view, select, toCore: go }) {
   </section>`;
 }
 
+/** Lists an example of each anomaly but the marked one. `show` marks one in the chart. */
+export function AnomaliesPanel({ history, show }) {
+  const others = history.anomalies.filter((one) => one !== history.violation);
+  if (others.length === 0) return null;
+  const row = (one) => html`<li key=${history.anomalies.indexOf(one)}><button type="button" class="plain" onClick=${() => show(one)}>
+    <span class="event">${label(one.title ?? one.explanation.sentence)}${one.title && html`<span class="quiet">; breaks ${one.level}</span>`}</span></button></li>`;
+  return html`<section class="panel anomalies" aria-labelledby="anomalies-title">
+    <div class="panel-head"><h2 id="anomalies-title">Further anomalies</h2></div>
+    <ul class="core">${others.map(row)}</ul>
+  </section>`;
+}
+
 /** Shows the verdicts for all isolation levels. They come in three groups: alone, with sessions, and with real time. */
 export function LevelsPanel({ levels }) {
   const many = levels.length / 3;

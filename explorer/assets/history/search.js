@@ -8,9 +8,9 @@ export function timeIn(history, text) {
   return found && history.data.clock?.unit === 'ns' ? Number(found[1]) * UNITS_OF_TIME[found[2].toLowerCase()] : null;
 }
 
-/** Returns the places of the operations that match a text, in their order. Texts such as `process 7`, `key
- * x` and `node n2` must match exactly. `ids` are the matches in descriptions, if only the server knows
- * these. */
+/** Returns the places of the operations that match a text, in their order. Texts such as `process 7`, `key x` and
+ * `node n2` must match exactly, as must a name in the reason, such as `T1`. `ids` are the matches in descriptions, if
+ * only the server knows these. */
 export function placesOf(history, text, ids = null) {
   const wanted = text.trim().toLowerCase();
   if (!wanted) return [];
@@ -22,6 +22,9 @@ export function placesOf(history, text, ids = null) {
   const nodes = history.nodes.map((node) => only('node') && is(node));
   const processes = history.data.processes.map(({ name }) => Boolean(exact) && only('process') && is(name));
   const worded = wordedPlaces(history, wanted, ids);
+  for (const [id, letter] of history.finding?.letters ?? history.letters) if (letter.toLowerCase() === wanted) worded.add(history.placeOfId[id]);
+  // A transaction has no key of its own. For a large recording, the server has looked at the keys of its steps.
+  if (exact && only('key')) for (const { id, keys: used } of history.original.operations) if (used?.some(is)) worded.add(history.placeOfId[id]);
   const places = [];
   for (let place = 0; place < history.count; place += 1) {
     if (keys[history.key[place]] || nodes[history.node[place]] || processes[history.process[place]] || worded.has(place)) places.push(place);

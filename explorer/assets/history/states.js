@@ -4,6 +4,7 @@
 import { html, classes, useEffect, useState } from '../common/preact-helpers.js';
 import { post } from '../common/api.js';
 import { NO_KEY, endOf } from './data.js';
+import { aboutRecording } from './requests.js';
 import { icon } from '../common/icons.js';
 import { count, label } from '../common/text.js';
 
@@ -29,10 +30,10 @@ function useKeyStates(history, key, refresh) {
     if (key === null || history.states.has(key)) return;
     const contained = states?.find((one) => (one.key ?? NO_KEY) === key);
     const missing = () => Promise.reject(new Error('this file does not contain them; quorate explore FILE finds them'));
-    const loading = contained ? Promise.resolve(contained) : handle ? post(`/histories/${encodeURIComponent(handle)}/states`, { key: key === NO_KEY ? null : key }) : missing();
-    loading.then((found) => { history.takeStates(found); refresh(); }, (error) => setFailed({ key, message: error.message }));
+    const loading = contained ? Promise.resolve(contained) : handle ? post(aboutRecording(history, 'states'), { key: key === NO_KEY ? null : key }) : missing();
+    loading.then((found) => { history.takeStates(found); refresh(); }, (error) => setFailed({ key, message: [error.message, error.hint?.replace(/\.$/, '')].filter(Boolean).join('. ') }));
   }, [key]);
-  return failed?.key === key ? `There are no states for this key: ${failed.message}.` : null;
+  return failed?.key === key ? `The states of this key cannot be shown: ${failed.message}.` : null;
 }
 
 function StatesAround({ history, known, operation, select }) {

@@ -10,7 +10,7 @@ const HISTORY_OUTCOMES = { linearizable: 'holds', kept: 'holds', 'not linearizab
 /** Shows the verdict. `select` is called with an operation when the visitor clicks its name in the reason. */
 export function HistoryVerdict({ history, result: { outcome, partsSwitch }, select }) {
   const { data, explanation } = history;
-  const omitted = history.handle ? 0 : data.omitted;
+  const omitted = history.isPartial ? data.omitted : 0;
   const isOfStore = history.hasTransactions || history.isCounted || history.breaksGuarantee;
   const reason = explanation && html`<span class="reason">${reasonWithLinks(history, select)}</span>`;
   const object = data.object === 'model' ? ' by your model' : html` as a ${label(data.object ?? '', 60)}`;

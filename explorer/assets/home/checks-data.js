@@ -52,7 +52,7 @@ export class Runs {
       this.followed.delete(id);
       this.take(event.run ?? event);
     };
-    const onLost = () => onFinished({ ...this.runs.get(id), status: 'failed', error: 'The server was restarted, which has ended this check.' });
+    const onLost = () => onFinished({ ...this.runs.get(id), status: 'failed', error: 'The server was stopped, which has ended this check.' });
     this.followed.set(id, followRun(id, onProgress, onFinished, onLost));
   }
 

@@ -2,6 +2,7 @@
 
 import { postForText } from '../common/api.js';
 import { MOST_DRAWN, drawSvg } from '../diagram/svg-export.js';
+import { linkContent } from '../common/links.js';
 import { outcomeLines } from '../common/outcome.js';
 import { count } from '../common/text.js';
 import { changesOf, culpritsOf } from './data.js';
@@ -17,6 +18,9 @@ const FORMATS = [
   { id: 'html', name: 'HTML', what: 'this page as one file, for a bug report', needsServer: true },
   { id: 'text', name: 'Text', what: 'the steps with their changes, as plain text', needsServer: false },
 ];
+
+// Number of characters of a file name that the list of downloads can still show.
+const LONGEST_NAME = 80;
 
 const ENDINGS = { json: 'json', html: 'html', text: 'txt', svg: 'svg', mermaid: 'mmd', shiviz: 'log', rust: 'rs' };
 
@@ -45,12 +49,20 @@ async function makeFile(trace, at, format, hasServer, { outcome, asReport }) {
   if (format === 'text') return { text: traceText(trace, outcome) };
   if (format === 'html' && (trace.observed || trace.scenario)) return { type: 'text/html', text: await asReport() };
   if (format === 'json' && !hasServer) return { type: 'application/json', text: savedForm(trace) };
-  return postForText(`/export/${format}`, { ...trace.instance, path: trace.path(), outcome });
+  // With the fingerprints, a server that has another model by now refuses the path.
+  return postForText(`/export/${format}`, { ...linkContent(trace), outcome });
 }
 
 function fileStem(trace) {
   const { protocol, bug, property } = trace.data;
-  return [protocol, bug ?? property ?? trace.scenario?.name ?? 'trace'].join('-').replace(/[^A-Za-z0-9-]+/g, '-').slice(0, 80);
+  return exportName(protocol, bug ?? property ?? trace.scenario?.name ?? 'trace');
+}
+
+/** Returns a name for an export, without extension: that of a protocol or a file, followed by `words`. The server names
+ * its exports in the same way. */
+export function exportName(path, words = '') {
+  const stem = path.split('/').at(-1).replace(/\.gz$/, '').replace(/\.\w+$/, '');
+  return `${stem} ${words}`.slice(0, LONGEST_NAME).toLowerCase().match(/[a-z0-9]+/g)?.join('-') ?? '';
 }
 
 // Returns the trace as the terminal prints it: the verdict, and the changes below each step.

@@ -8,7 +8,7 @@ import { Diagram, usePlaying } from '../diagram/diagram.js';
 import { ExportMenu, HelpDialog, Notice, ShareDialog, TopBar, placeOf, toggleTheme } from '../common/dialogs.js';
 import { icon } from '../common/icons.js';
 import { LeadersAccount } from './leaders-timeline.js';
-import { MOST_STEPS, fitsLink, linkOf, readRoute, setQuery } from '../common/links.js';
+import { MOST_STEPS, fitsLink, linkOf, setQuery } from '../common/links.js';
 import { ServerCards } from './server-cards.js';
 import { FlightPanel, NextPanel, PropertiesPanel, StatePicture, StepPanel } from './panels.js';
 import { count, plural } from '../common/text.js';
@@ -54,7 +54,6 @@ export function TracePage({ tabs, first, result: whole, hasServer: isServed }) {
   // The trace that is shown beside the selected one. Null if it was closed, or if it is now the selected one
   // itself.
   const rival = other && (other.id !== here.id || other.form !== here.form) ? tabs.known(other.id, other.form) : null;
-  useAddress(page);
   useEffect(() => {
     if (isServed) document.title = `${trace.data.protocol}: ${trace.data.property ?? trace.scenario?.title ?? 'a trace'} – Quorate`;
   }, [trace]);
@@ -140,27 +139,9 @@ function settingsOf(tabs, { id, form }, at) {
   return { at, tab: id || null, form: form === 'found' ? null : form, b: tabs.codes, forms: others };
 }
 
-// Handles the Back and Forward buttons. Branches that were opened in the meantime stay open.
-function useAddress(page) {
-  const latest = useRef(page);
-  latest.current = page;
-  useEffect(() => {
-    const [own] = location.hash.split('?');
-    const onPop = async () => {
-      if (location.hash.split('?')[0] !== own) return;
-      const { query } = readRoute(location.hash);
-      const { here, row } = placeIn(query);
-      await latest.current.tabs.add(query.getAll('b'));
-      show(latest.current, here, row, false);
-    };
-    addEventListener('popstate', onPop);
-    return () => removeEventListener('popstate', onPop);
-  }, []);
-}
-
 // Shows the trace of a tab in one of its forms, and loads it first if necessary. If `row` is not given,
 // selects the row that corresponds to the present one.
-async function show(page, here, row, isNew = true) {
+async function show(page, here, row) {
   const { tabs, trace: old, setHere, setAt, at, setPlaying, setLook, look, setNotice } = page;
   const waiting = setTimeout(() => setNotice({ kind: 'busy', text: 'Loading the trace…' }), 400);
   try {
@@ -172,7 +153,7 @@ async function show(page, here, row, isNew = true) {
     setAt(to);
     setHere(here);
     setNotice(null);
-    setQuery({ ...settingsOf(tabs, here, to), pin: null }, isNew);
+    setQuery({ ...settingsOf(tabs, here, to), pin: null }, true);
     // If the newly selected trace was shown beside the previous one until now, the two change places, so that
     // both stay visible.
     if (page.other?.id === here.id && page.other.form === here.form) page.compare(page.here);

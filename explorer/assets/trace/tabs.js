@@ -141,20 +141,31 @@ export class Tabs {
     return this.list.filter((tab) => tab.code).map((tab) => (tab.isClosed ? `-${tab.code}` : tab.code));
   }
 
-  /** Adds the branches of a URL that are not known yet. */
+  /** Adds the branches of a URL that are not known yet. If it has other branches under the known numbers, it comes from
+   * another window, and its branches replace all known ones. */
   async add(codes) {
-    for (const text of codes) {
-      const isClosed = text.startsWith('-');
-      const code = isClosed ? text.slice(1) : text;
-      if (this.list.some((tab) => tab.code === code)) continue;
-      const { id, from: [tab, form, row], path, set } = await decode(code);
-      // Skips a branch whose number is already in use. The page has a newer version of this branch,
-      // which was extended by an event that the visitor chose at its end.
-      if (this.tab(id) || !this.tab(tab)) continue;
-      await this.put(id, { tab, form, row, set }, path);
+    const branches = await Promise.all(codes.map(branchIn));
+    if (branches.some((branch) => this.tab(branch.id) && !beginsWith(this.tab(branch.id), branch))) {
+      for (const { id } of this.list.splice(1)) this.forget(id);
+    }
+    for (const { id, from, path, isClosed } of branches) {
+      if (this.tab(id) || !this.tab(from.tab)) continue;
+      await this.put(id, from, path);
       if (isClosed) this.list = this.list.map((one) => (one.id === id ? { ...one, isClosed } : one));
     }
   }
+}
+
+// Reads a branch from its code in a URL.
+async function branchIn(text) {
+  const isClosed = text.startsWith('-');
+  const { id, from: [tab, form, row], path, set } = await decode(isClosed ? text.slice(1) : text);
+  return { id, from: { tab, form, row, set }, path, isClosed };
+}
+
+// Whether a tab is this branch, perhaps extended by events that the visitor has chosen at its end.
+function beginsWith(tab, { from, path }) {
+  return JSON.stringify([tab.from, tab.path.slice(0, path.length)]) === JSON.stringify([from, path]);
 }
 
 /** Loads a path of the same instance in another form. */

@@ -5,6 +5,9 @@ mod mermaid;
 mod regression_test;
 mod shiviz;
 
+use std::ffi::OsStr;
+use std::path::Path;
+
 use registry::{Instance, nearest};
 
 use crate::trace::catch_panics;
@@ -121,11 +124,14 @@ fn shown_property(trace: &Trace) -> Result<&'static str, Problem> {
 }
 
 /// Returns a name for the exported file, without extension: the protocol, and the seeded bug or the property.
-/// Every file system accepts its characters.
+/// A design is named by its file, without folder and extension. Every file system accepts the name's characters.
 pub(crate) fn file_name(trace: &Trace) -> String {
     let Subject { protocol, bug, .. } = &trace.subject;
-    let words = [Some(protocol.as_str()), bug.as_deref().or(trace.property)];
-    words.into_iter().flatten().map(slug).collect::<Vec<_>>().join("-")
+    let words = [
+        Path::new(protocol).file_stem().and_then(OsStr::to_str),
+        bug.as_deref().or(trace.property),
+    ];
+    slug(&Vec::from_iter(words.into_iter().flatten()).join(" "))
 }
 
 /// Converts a text to lower-case ASCII letters and digits, with single hyphens between words.

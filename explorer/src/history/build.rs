@@ -12,7 +12,7 @@ use linearize::Level;
 use super::survey::SurveyView;
 use super::{
     ClockView, CoreView, Explanation, FaultView, HistoryPage, KeyView, LevelView, OperationView,
-    Process, RecordedView, Words,
+    Process, RecordedView, Words, transactions,
 };
 use crate::SCHEMA;
 
@@ -115,6 +115,7 @@ pub(super) fn page_of(
             faults: JsonLines(history).faults().collect(),
         },
         explanation: judged.explanation,
+        further: Vec::new(),
         states: Vec::new(),
         survey,
         items: chosen.iter().filter_map(|&id| Some((id, history.item(id)?))).collect(),
@@ -241,6 +242,7 @@ pub(crate) fn operation(
         id,
         process: operation.process as usize,
         key: operation.key.map(|key| key_name(history, key)),
+        keys: transactions::keys_of(history, operation).collect(),
         label: (words.operation)(history, operation),
         function: Function::name(operation.function, &history.names).to_owned(),
         call: timeline.at(operation.call),

@@ -162,14 +162,23 @@ impl Recording {
         Ok(ids.iter().map(view).collect())
     }
 
-    /// Finds the operations whose description contains a text, ignoring case.
+    /// Finds the operations whose description contains a text, ignoring case. For `key x`, also finds the transactions
+    /// that use this key.
     pub(crate) fn find(&self, text: &str) -> Vec<u32> {
         let wanted = text.to_lowercase();
-        let told = |place: &u32| {
-            (self.words.operation)(&self.history, &self.history.operations[*place as usize])
+        let key = wanted.strip_prefix("key ").map(str::trim_start);
+        let matches = |operation: &Operation| {
+            let mut keys = transactions::keys_of(&self.history, operation);
+            key.is_some_and(|key| keys.any(|used| used.to_lowercase() == key))
+                || (self.words.operation)(&self.history, operation).to_lowercase().contains(&wanted)
         };
-        let all = 0..self.history.operations.len() as u32;
-        all.filter(|place| told(place).to_lowercase().contains(&wanted)).collect()
+        let all = (0..).zip(&self.history.operations);
+        all.filter(|(_, operation)| matches(operation)).map(|(place, _)| place).collect()
+    }
+
+    /// Returns the number of operations.
+    pub(crate) fn size(&self) -> usize {
+        self.history.operations.len()
     }
 
     /// Finds the key with this name. `None` stands for operations without a key.

@@ -27,6 +27,7 @@ pub use self::explanation::{Arrow, Explanation, ExplanationRow};
 pub use self::in_parts::Recording;
 pub use self::states::StatesView;
 use self::survey::SurveyView;
+use self::transactions::AnomalyView;
 
 /// Functions that describe a recording in words. The command line provides them, and prints the same texts.
 #[derive(Clone, Copy)]
@@ -90,6 +91,9 @@ pub struct HistoryPage {
     pub recorded: RecordedView,
     /// The reason for a violation, if operations show it.
     pub explanation: Option<Explanation>,
+    /// For transactions, an example of each further anomaly.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    further: Vec<AnomalyView>,
     /// States of the object for some keys; empty unless [`HistoryPage::add_states`] was called.
     pub states: Vec<StatesView>,
     #[serde(flatten)]
@@ -164,6 +168,9 @@ pub struct OperationView {
     pub process: usize,
     /// Name of the key that the operation uses, if it has one.
     pub key: Option<String>,
+    /// Names of the keys that the steps of a transaction use.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub keys: Vec<String>,
     /// Describes the call and the result of the operation in a few words.
     pub label: String,
     /// Name of the called function, for example `write`.

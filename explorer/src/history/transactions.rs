@@ -2,10 +2,21 @@
 
 use consistency::guarantees;
 use consistency::isolation::{Dependency, Finding, IsolationReport, Level, OBJECT};
-use history::{History, Timeline};
+use history::{History, Operation, Timeline};
+use serde::Serialize;
 
 use super::build::{Judged, core_of, key_name, page_of};
-use super::{Arrow, Explanation, ExplanationRow, HistoryPage, LevelView, Words};
+use super::{Arrow, CoreView, Explanation, ExplanationRow, HistoryPage, LevelView, Words};
+
+/// An example of an anomaly, which the page can show in place of the main one.
+#[derive(Clone, Debug, Serialize)]
+pub(super) struct AnomalyView {
+    title: String,
+    /// The weakest level that the example breaks.
+    level: &'static str,
+    core: CoreView,
+    explanation: Explanation,
+}
 
 impl HistoryPage {
     /// Builds the page of a recording of transactions, for the level that the user has asked for.
@@ -19,6 +30,11 @@ impl HistoryPage {
         let (finding, verdict) = (report.main_finding(level), report.verdict(level));
         let core = finding.map_or(&[][..], |finding| &finding.transactions);
         let timeline = Timeline::of(history);
+        let core_view = |one: &Finding| {
+            core_of(history, &one.transactions, one.sentences.clone(), one.is_minimal, &timeline)
+        };
+        let further = report.further_findings(level);
+        let of_further = further.iter().flat_map(|one| &one.transactions);
         let others = report
             .verdicts
             .iter()
@@ -31,15 +47,25 @@ impl HistoryPage {
             engine: "dependencies".to_owned(),
             reason: verdict.reason(history).map(|(_, text)| text),
             core_places: core,
-            core: finding.map(|finding| {
-                core_of(history, core, finding.sentences.clone(), finding.is_minimal, &timeline)
-            }),
-            named: Vec::from_iter(core.last().copied()),
+            core: finding.map(core_view),
+            named: of_further.chain(core.last()).copied().collect(),
             explanation: finding.map(|finding| explanation(history, finding, level)),
             orders: places_in_order(history, report, level),
         };
-        page_of(history, judged, words, &timeline, guarantees)
+        let anomaly = |one: &Finding| AnomalyView {
+            title: one.title(),
+            level: one.level.name(),
+            core: core_view(one),
+            explanation: explanation(history, one, level),
+        };
+        let further = further.into_iter().map(anomaly).collect();
+        HistoryPage { further, ..page_of(history, judged, words, &timeline, guarantees) }
     }
+}
+
+/// Returns the name of the key of each step, or nothing if the operation is no transaction.
+pub(super) fn keys_of(history: &History, operation: &Operation) -> impl Iterator<Item = String> {
+    history.steps(operation).unwrap_or_default().iter().map(|step| key_name(history, step.key))
 }
 
 /// Returns the position of each transaction in the serial order, if there is one that keeps real time. The page marks

@@ -68,6 +68,7 @@ pub(super) fn router(shared: Arc<Shared>) -> Router {
         .route("/export/{form}", post(exported))
         .route("/report", post(report))
         .route("/pages", post(pages_api::upload).layer(for_files))
+        .merge(super::kept_api::router(for_files))
         .merge(super::measuring_api::router())
         .merge(super::play_api::router())
         .merge(super::simulation_api::router())

@@ -9,6 +9,7 @@ mod api;
 mod catalogue;
 mod guard;
 mod handles;
+mod kept_api;
 mod liveness;
 mod measuring_api;
 mod pages_api;
@@ -23,6 +24,7 @@ use std::io;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 use std::sync::{Arc, Mutex};
 
+use axum::body::Bytes;
 use consistency::judge::Judge;
 use tokio::sync::Notify;
 
@@ -36,9 +38,6 @@ pub(crate) use runs::Runs;
 
 /// Number of moments of free play that are stored: enough for the moves that a player can undo.
 const MOST_GAMES: usize = 64;
-
-/// Number of recordings that are stored. Each can take hundreds of megabytes.
-const MOST_RECORDINGS: usize = 3;
 
 /// Configuration of a server.
 pub struct Config {
@@ -82,6 +81,8 @@ struct Shared {
     traces: StoredTraces,
     /// The recording that the command line has opened, and the latest uploads. Pages request parts of them.
     recordings: Store<Arc<Recording>>,
+    /// What pages show of the files that a visitor has opened.
+    kept: Store<Bytes>,
     /// The values of the header `Host` that the server accepts.
     hosts: Vec<String>,
 }
@@ -137,7 +138,8 @@ impl Server {
             play_search: Mutex::default(),
             games: Store::new("moment of a game", |all| all.len() > MOST_GAMES),
             traces: StoredTraces::new(),
-            recordings: Store::new("recording", |all| all.len() > MOST_RECORDINGS),
+            recordings: recording_api::store(),
+            kept: kept_api::store(),
             hosts: ["127.0.0.1", "localhost"]
                 .map(|name| format!("{name}:{}", address.port()))
                 .to_vec(),

@@ -16,6 +16,8 @@ use serde::{Deserialize, Serialize};
 
 use super::Shared;
 use super::answer::{Answer, RequestBody, body_bytes, json, on_own_thread, parse_json};
+use super::kept_api::MOST_FILES;
+use super::store::Store;
 use crate::{HistoryPage, OperationView, Problem, Recording, SCHEMA, StatesView};
 
 /// Time limit for judging an uploaded recording, or a single key: about as long as a visitor waits for a page.
@@ -25,8 +27,21 @@ const JUDGING_TIME_LIMIT: Duration = Duration::from_secs(60);
 /// then.
 const CORE_TIME: Duration = Duration::from_secs(5);
 
+/// Number of recordings of any size that are stored. Each can take hundreds of megabytes.
+const MOST_LARGE_RECORDINGS: usize = 3;
+
+/// More recordings are stored while they have together so many operations, which is one large recording.
+const MOST_OPERATIONS: usize = 1_000_000;
+
 /// The data of the server, as axum passes it to a handler.
 type SharedState = State<Arc<Shared>>;
+
+pub(super) fn store() -> Store<Arc<Recording>> {
+    Store::new("recording", |all| {
+        let operations: usize = all.iter().map(|one| one.item.size()).sum();
+        all.len() > MOST_FILES || all.len() > MOST_LARGE_RECORDINGS && operations > MOST_OPERATIONS
+    })
+}
 
 pub(super) fn router(for_files: DefaultBodyLimit) -> Router<Arc<Shared>> {
     Router::new()

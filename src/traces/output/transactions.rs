@@ -1,6 +1,5 @@
 //! The report on transactions that were judged against the isolation levels.
 
-use std::collections::HashSet;
 use std::path::Path;
 use std::time::Duration;
 
@@ -146,7 +145,7 @@ impl Judged for Transactions {
 
     fn evidence(&self) -> String {
         let main = self.report.main_finding(self.options.level);
-        main.map(|one| self.argument(one) + &self.further(one)).unwrap_or_default() + &self.levels()
+        main.map(|one| self.argument(one) + &self.further()).unwrap_or_default() + &self.levels()
     }
 
     fn report(&self, level: &'static str) -> LevelReport {
@@ -377,14 +376,9 @@ impl Transactions {
         text
     }
 
-    /// Lists the findings except for `main`, with one example each.
-    fn further(&self, main: &Finding) -> String {
-        // A lost update, for example, is also a cycle.
-        let mut named = HashSet::new();
-        let is_new = |one: &&Finding| {
-            one.common_name.is_none() || named.insert((one.common_name, one.level))
-        };
-        let others = self.report.findings.iter().filter(is_new).filter(|other| *other != main);
+    /// Lists the findings except for the main one, with one example each.
+    fn further(&self) -> String {
+        let others = self.report.further_findings(self.options.level).into_iter();
         let line = |other: &Finding| {
             let text = format!(
                 "{}, in {}; breaks {}",

@@ -1,5 +1,6 @@
 //! The verdicts on a history of transactions.
 
+use std::collections::HashSet;
 use std::time::Duration;
 
 use history::{History, Key, Value};
@@ -150,6 +151,16 @@ impl IsolationReport {
     /// Returns the finding to tell first about `level`: the first that breaks it, or else the first of all.
     pub fn main_finding(&self, level: Level) -> Option<&Finding> {
         self.findings.iter().find(|finding| level.implies(finding.level)).or(self.findings.first())
+    }
+
+    /// Returns the findings to tell after the main one. A name is told once for each level: a lost update, for example,
+    /// is also a cycle.
+    pub fn further_findings(&self, level: Level) -> Vec<&Finding> {
+        let (main, mut named) = (self.main_finding(level), HashSet::new());
+        let is_new = |one: &&Finding| {
+            one.common_name.is_none() || named.insert((one.common_name, one.level))
+        };
+        self.findings.iter().filter(is_new).filter(|other| Some(*other) != main).collect()
     }
 
     /// Returns the kept levels that no other kept level implies.
