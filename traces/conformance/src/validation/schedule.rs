@@ -75,14 +75,14 @@ pub enum Order {
     Turns(Option<Place>),
 }
 
-/// When a line gets its turn. The line in focus comes last, so that the state after it has all that the other servers
-/// can have done by then.
+/// When a line gets its turn.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Turn {
+    /// The server knows of fewer commits than that of the line in focus, which is next. It goes on first, because the
+    /// picture after that line must have all that the server can have told a client by then.
+    CatchingUp,
+    /// The lines follow each other by their numbers.
     Usual,
-    /// A server crashes in the term of the line in focus.
-    Crash,
-    Focus,
 }
 
 /// The state of a [`Pass`] of one protocol: the model `R`, and the next line `L` of each server.
@@ -176,18 +176,18 @@ impl<'a, R: Run<L>, L: DeserializeOwned> Schedule<'a, R, L> {
         let stage = |server, line| self.run.stage(server, Some(line));
         let earliest = self.waiting().map(|(server, _, line)| stage(server, line)).min();
         let focus = self.waiting().find(|(_, place, _)| self.order == Order::Turns(Some(*place)));
-        let focus = focus.map(|(server, place, line)| (place, stage(server, line)));
+        let focus = focus.map(|(server, _, line)| (self.committed(server), stage(server, line)));
         let turn = |(server, place, line): (Server, Place, _)| {
             let Stage { term, is_leaving } = stage(server, line);
             let is_open_term = |stage: Stage| stage == Stage { term, is_leaving: false };
-            let turn = match focus {
-                _ if self.is_one_sequence => (!is_leaving).then_some(Turn::Usual)?,
-                Some((focus, _)) if !is_leaving && place == focus => Turn::Focus,
-                _ if !is_leaving => Turn::Usual,
-                // A server that joins the term of the others would otherwise stand still until that term is over.
-                _ if self.term(server) < term && earliest.is_some_and(is_open_term) => Turn::Usual,
-                Some((_, stage)) if is_open_term(stage) => Turn::Crash,
-                _ => return None,
+            let is_behind =
+                |(commit, stage)| self.committed(server) < commit && is_open_term(stage);
+            // A server that joins the term of the others would otherwise stand still until that term is over.
+            let joins = self.term(server) < term && earliest.is_some_and(is_open_term);
+            let turn = match self.is_one_sequence {
+                false if focus.is_some_and(is_behind) => Turn::CatchingUp,
+                false if joins => Turn::Usual,
+                _ => (!is_leaving).then_some(Turn::Usual)?,
             };
             Some((turn, place.line, server))
         };
