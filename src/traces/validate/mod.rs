@@ -195,7 +195,8 @@ pub fn page(plan: &Plan, validation: &Validation, is_file: bool) -> Page {
         } else {
             let limits = plan.limits(operations, None);
             let options = plan.options(&limits, Duration::ZERO);
-            page.history.insert(recording.page(is_file.then_some(&options))).file = plan.title();
+            page.history.insert(recording.page(is_file.then_some(&options))).file =
+                plan.title(&recording.files);
         }
         page.logs_clock = recording.files.logs_clock();
     }

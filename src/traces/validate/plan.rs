@@ -1,5 +1,6 @@
 //! Works out the options of `validate` once, so that no later step has to interpret the command line.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -10,6 +11,7 @@ use conformance::Listed;
 use consistency::isolation::{self, Assumption};
 use consistency::judge::JudgeOptions;
 use consistency::workloads;
+use formats::directory::RecordingFiles;
 use formats::{Keys, PutReturns};
 use history::{Clock, FailedCas, NilRead};
 use linearize::{Attention, Level, Limits, Reason};
@@ -126,11 +128,20 @@ impl Plan {
         self.paths.iter().map(name).collect()
     }
 
-    pub(super) fn title(&self) -> String {
+    /// Names the paths that have led to this history, in reading order. The others have logs or no operations.
+    pub(super) fn title(&self, files: &RecordingFiles) -> String {
         let is_upload = self.hidden_folder != Path::new("");
         let title =
             |name: &PathBuf| if is_upload { name.display().to_string() } else { title(name) };
-        Vec::from_iter(self.names().iter().map(title)).join(", ")
+        let names = self.names();
+        let rank = |path: &PathBuf| files.paths().position(|file| file.starts_with(path));
+        let read =
+            self.paths.iter().zip(&names).filter_map(|(path, name)| Some((rank(path)?, name)));
+        let read = BTreeMap::from_iter(read);
+        // The files of an archive lie elsewhere.
+        let shown =
+            if read.is_empty() { Vec::from_iter(&names) } else { read.into_values().collect() };
+        Vec::from_iter(shown.into_iter().map(title)).join(", ")
     }
 
     /// Starts the clock, and returns a function that says why work must not go on.
