@@ -148,29 +148,6 @@ fn keys_that_look_alike_and_a_missing_key_are_distinguished() {
 }
 
 #[test]
-fn an_uploaded_recording_must_be_opened_again_after_a_reload() {
-    with_browser(async |browser| {
-        let folder = tempfile::tempdir().expect("a folder");
-        let explorer = Explorer::start(&[&large(folder.path(), "300", "3")]);
-        browser.goto(&explorer.page("#/home")).await;
-        browser.until("document.getElementById('file') !== null").await;
-        let opening = "(() => {
-            const line = '{\"process\":0,\"f\":\"write\",\"value\":1,\"type\":\"ok\",\"invoke\":0,\"return\":9}';
-            const files = new DataTransfer();
-            files.items.add(new File([line], 'mine.jsonl'));
-            document.getElementById('file').files = files.files;
-            document.getElementById('file').dispatchEvent(new Event('change', { bubbles: true }));
-        })()";
-        browser.js(opening).await;
-        browser.until("document.querySelectorAll('g.bar').length === 1").await;
-        browser.client().refresh().await.expect("it loads again");
-        let problem = browser.text("[role=alert]").await;
-        assert!(problem.contains("has to be opened again"), "{problem}");
-        assert_no_errors(browser, explorer.address(), None).await;
-    });
-}
-
-#[test]
 fn a_search_wraps_around_and_ignores_missing_texts() {
     with_browser(async |browser| {
         let recording = concat!(

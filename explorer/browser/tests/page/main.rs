@@ -1,6 +1,7 @@
 //! Tests of the explorer's page in Chromium, served by the program or as a single file. Without a
 //! browser, the tests are skipped and print a message.
 
+mod addresses;
 mod branches;
 mod clicks;
 mod compare;
@@ -8,6 +9,7 @@ mod diagram;
 mod difficult_data;
 mod exports;
 mod findings;
+mod failed_requests;
 mod first_page;
 mod guarantees;
 mod history;
@@ -29,6 +31,8 @@ mod screenshots;
 mod trace_page;
 mod transactions;
 mod verdict;
+mod views;
+mod whole_pages;
 mod workloads;
 
 use fantoccini::Locator;
