@@ -187,7 +187,8 @@ fn each_bug_of_the_menu_has_a_game_that_ends_in_a_violation() {
     for listed in models::PROTOCOLS {
         for (bug, _) in listed.play_menu().into_iter().flat_map(|menu| menu.bugs) {
             let found =
-                Adopted::from_bug(*listed, bug, Duration::from_secs(600)).expect("a search");
+                Adopted::from_bug(*listed, bug, Duration::from_secs(600), &checker::Watch::new())
+                    .expect("a search");
             let (violated, game) = found.unwrap_or_else(|| panic!("no game shows {bug}"));
             let instance = listed.instance(&request_of(&game, Some(bug))).expect("an instance");
             assert!(instance.witness(violated, &game.path).is_some(), "{bug}");

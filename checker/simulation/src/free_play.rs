@@ -12,7 +12,7 @@ use crate::search::Search;
 use crate::settings::Settings;
 use crate::shrinking::replay::events_of;
 
-/// Searches the states after a path.
+/// Searches the states after a path. `watch` can interrupt the random runs, which take most of the time.
 ///
 /// # Errors
 /// See [`PlayError`].
@@ -20,6 +20,7 @@ pub fn search_from(
     instance: &Arc<dyn Instance>,
     path: &[EventView],
     effort: Effort,
+    watch: &Watch,
 ) -> Result<Findings, PlayError> {
     let (began, future) = (Instant::now(), Arc::new(Future::after(instance, path)?));
     let mut findings = future.search(effort)?;
@@ -29,7 +30,7 @@ pub fn search_from(
     let time = Some(effort.time.saturating_sub(began.elapsed()));
     let settings = Settings { seed: effort.seed, time, ..Settings::with_runs(effort.runs) };
     let family = OneModel::new(&*future);
-    let (summary, found) = Search::new(&family, &settings, &Watch::new()).run()?;
+    let (summary, found) = Search::new(&family, &settings, watch).run()?;
     (findings.runs, findings.run_steps) = (summary.runs, summary.longest_run);
     if let Some(found) = found {
         future.confirm(events_of(&*future, &found.case.steps), &mut findings);

@@ -2,8 +2,7 @@
 //! answered with the complete result and leaves nothing on the server.
 
 use std::collections::BTreeMap;
-use std::sync::atomic::AtomicBool;
-use std::sync::{Arc, Mutex, TryLockError};
+use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use axum::Router;
@@ -15,8 +14,9 @@ use registry::measure::{self, Plan, WrongSetting};
 use serde::Deserialize;
 
 use super::Shared;
-use super::answer::{Answer, RequestBody, json, on_own_thread, parse_json};
-use crate::{MeasuredView, Problem};
+use super::answer::{Answer, RequestBody, json, parse_json};
+use super::turns::Turn;
+use crate::{MeasuredView, Problem, Registry};
 
 /// Longest duration of a measurement, which is short because the page waits for the answer.
 const TIME_LIMIT: Duration = Duration::from_secs(20);
@@ -25,7 +25,7 @@ const TIME_LIMIT: Duration = Duration::from_secs(20);
 const DEFAULT_RUNS: u32 = 1_000;
 
 pub(super) fn router() -> Router<Arc<Shared>> {
-    Router::new().route("/measure", post(measured))
+    Router::new().route("/measure", post(measured)).route("/measure/stop", post(stop))
 }
 
 /// Request for a measurement.
@@ -45,25 +45,27 @@ struct MeasureRequest {
     runs: Option<u32>,
     #[serde(default)]
     seed: u64,
+    /// Names the measurement for `POST /measure/stop`.
+    ticket: Option<String>,
 }
 
 async fn measured(State(all): State<Arc<Shared>>, body: RequestBody) -> Answer {
     let request: MeasureRequest = parse_json(body)?;
-    on_own_thread(move || json(&measure(&all, &request)?)).await
+    let registry = all.config.registry;
+    let ticket = request.ticket.clone();
+    all.measurements.take(ticket, move |turn| json(&measure(registry, &request, turn)?)).await
 }
 
-fn measure(all: &Shared, request: &MeasureRequest) -> Result<MeasuredView, Problem> {
-    // A measurement uses all cores, so a second one at the same time would only slow down both.
-    static ONE_AT_A_TIME: Mutex<()> = Mutex::new(());
-    let _only = match ONE_AT_A_TIME.try_lock() {
-        Err(TryLockError::WouldBlock) => {
-            let message = "another measurement is running; wait until it has ended".to_owned();
-            return Err(Problem::TooMuch(message));
-        }
-        Err(TryLockError::Poisoned(lock)) => lock.into_inner(),
-        Ok(lock) => lock,
-    };
-    let protocol = find(all.config.registry, &request.protocol)?;
+async fn stop(State(all): State<Arc<Shared>>, body: RequestBody) -> Answer {
+    all.measurements.stop(body)
+}
+
+fn measure(
+    registry: Registry,
+    request: &MeasureRequest,
+    turn: &Turn,
+) -> Result<MeasuredView, Problem> {
+    let protocol = find(registry, &request.protocol)?;
     let experiment = protocol.experiment(request.experiment.as_deref())?;
     let set: Vec<_> = request.set.iter().map(|(k, v)| (k.clone(), v.clone())).collect();
     let cases = measure::cases(experiment, &set, request.published)?;
@@ -73,7 +75,7 @@ fn measure(all: &Shared, request: &MeasureRequest) -> Result<MeasuredView, Probl
         threads: Options::default().threads,
         until: Instant::now().checked_add(TIME_LIMIT),
     };
-    let measured = measure::measure_each(experiment, &cases, &plan, &AtomicBool::new(false))
+    let measured = measure::measure_each(experiment, &cases, &plan, &turn.is_stopped)
         .map_err(|error| Problem::Panicked(error.to_string()))?;
     Ok(MeasuredView::new(protocol.name(), experiment, &plan, &cases, &measured))
 }

@@ -19,10 +19,11 @@ mod runs;
 mod simulation_api;
 mod store;
 mod stored_traces;
+mod turns;
 
 use std::io;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
 use axum::body::Bytes;
 use consistency::judge::Judge;
@@ -74,8 +75,8 @@ struct Shared {
     /// Shown in place of [`Config::opened`].
     page: Option<Page>,
     simulation: simulation_api::LatestSimulation,
-    /// Held during a search of free play, which uses all cores.
-    play_search: Mutex<()>,
+    measurements: turns::Turns,
+    play_searches: turns::Turns,
     /// The latest moments of free play, so that a request need not send and execute its whole path.
     games: Store<(Subject, Played)>,
     traces: StoredTraces,
@@ -135,7 +136,8 @@ impl Server {
             uploads_at_work: UploadsAtWork::default(),
             page: None,
             simulation: Default::default(),
-            play_search: Mutex::default(),
+            measurements: turns::Turns::default(),
+            play_searches: turns::Turns::default(),
             games: Store::new("moment of a game", |all| all.len() > MOST_GAMES),
             traces: StoredTraces::new(),
             recordings: recording_api::store(),

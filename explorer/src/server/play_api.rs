@@ -2,7 +2,7 @@
 //! server still knows, and has the steps after it.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, TryLockError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use axum::Router;
@@ -15,6 +15,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Shared;
 use super::answer::{Answer, RequestBody, json, on_own_thread, parse_json};
+use super::turns::Turn;
 use crate::scenario::find_scenario;
 use crate::trace::{Played, catch_panics, hex};
 use crate::{Action, Problem, SCHEMA, Subject, Trace};
@@ -25,13 +26,14 @@ const MOST_STEPS: usize = 2_000;
 /// Largest number of steps by which one answer continues a game. A cluster with heartbeats may never become quiescent.
 const MOST_AHEAD: usize = 200;
 
-/// Longest search that a request can ask for. It uses all cores, and keeps other searches waiting.
+/// Longest search that a request can ask for. It uses all cores.
 const MOST_SEARCH_SECONDS: u64 = 60;
 
 pub(super) fn router() -> Router<Arc<Shared>> {
     Router::new()
         .route("/play", get(menus).post(play))
         .route("/play/search", post(search))
+        .route("/play/search/stop", post(stop_search))
         .route("/scenarios/{protocol}/{name}/games/{steps}", get(game_of_scenario))
         .route("/raise", post(raise))
 }
@@ -72,6 +74,8 @@ struct SearchOptions {
     runs: Option<u64>,
     max_states: Option<u64>,
     time_limit_seconds: Option<u64>,
+    /// Names the search for `POST /play/search/stop`.
+    ticket: Option<String>,
 }
 
 /// The answer to a [`GameRequest`].
@@ -166,23 +170,25 @@ async fn search(State(all): State<Arc<Shared>>, body: RequestBody) -> Answer {
         runs: options.runs.unwrap_or(usual.runs),
         seed: options.seed.unwrap_or(usual.seed),
     };
-    on_own_thread(move || {
-        let turn = all.play_search.try_lock();
-        if matches!(turn, Err(TryLockError::WouldBlock)) {
-            return Err(Problem::TooMuch("a search runs already; wait for its end".to_owned()));
-        }
-        let instance = Arc::from(subject.instance(all.config.registry)?);
-        let mut result =
-            catch_panics(|| simulation::search_from(&instance, &path, effort).map_err(problem))?;
+    let registry = all.config.registry;
+    let work = move |turn: &Turn| {
+        let instance = Arc::from(subject.instance(registry)?);
+        let from_here = || simulation::search_from(&instance, &path, effort, &turn.watch());
+        let mut result = catch_panics(|| from_here().map_err(problem))?;
         if let Some(bug) = subject.bug.as_ref().filter(|_| result.violated.is_none()) {
-            let protocol = find(all.config.registry, &subject.protocol)?;
+            let protocol = find(registry, &subject.protocol)?;
             let time = Duration::from_secs(MOST_SEARCH_SECONDS);
+            let from_beginning = || Adopted::from_bug(protocol, bug, time, &turn.watch());
             (result.violated, result.from_beginning) =
-                catch_panics(|| Adopted::from_bug(protocol, bug, time).map_err(problem))?.unzip();
+                catch_panics(|| from_beginning().map_err(problem))?.unzip();
         }
         json(&GameAnswer { schema: SCHEMA, result, trace: None })
-    })
-    .await
+    };
+    all.play_searches.take(options.ticket, work).await
+}
+
+async fn stop_search(State(all): State<Arc<Shared>>, body: RequestBody) -> Answer {
+    all.play_searches.stop(body)
 }
 
 async fn raise(State(all): State<Arc<Shared>>, body: RequestBody) -> Answer {

@@ -196,14 +196,14 @@ fn unknown(parameters: &[Parameter], name: &str) -> WrongSetting {
 /// Parses the text for a parameter: a value, a list of values, or a range.
 fn values(parameter: &Parameter, text: &str) -> Result<Vec<u32>, WrongSetting> {
     let mut values = Vec::new();
-    for part in text.split(',') {
+    for part in text.split(',').map(str::trim) {
         // Names are tried before ranges, because a name can contain a hyphen, too.
         if let Some(value) = parameter.value_of(part) {
             values.push(value);
             continue;
         }
         let ends = part.split_once('-').and_then(|(first, last)| {
-            Some((parameter.value_of(first)?, parameter.value_of(last)?))
+            Some((parameter.value_of(first.trim())?, parameter.value_of(last.trim())?))
         });
         let range = ends.filter(|(first, last)| first <= last && parameter.values.is_empty());
         let Some((first, last)) = range else {

@@ -39,7 +39,7 @@ impl Adopted {
         let lesson = protocol.instance(&scenario.request())?;
         let mut events = scenario.events(&*lesson)?;
         events.truncate(steps);
-        let request = request_like(protocol, &*lesson, &events)?;
+        let request = with_all_commands(protocol, &*lesson, &events)?;
         let game = protocol.instance(&request)?;
         let (mut walk, mut original) = (game.begin(), lesson.begin());
         let mut path = follow(&mut walk, &mut original, &events)?;
@@ -55,7 +55,7 @@ impl Adopted {
     }
 
     /// Searches the scope of a seeded bug, and returns a violated invariant with a game that ends there. `None` if the
-    /// time is too short, or the violation needs what free play lacks.
+    /// time is too short, `watch` is interrupted, or the violation needs what free play lacks.
     ///
     /// # Errors
     /// The protocol has no free play, or no such bug.
@@ -63,11 +63,12 @@ impl Adopted {
         protocol: &'static dyn Listed,
         bug: &str,
         time: Duration,
+        watch: &Watch,
     ) -> Result<Option<(&'static str, Adopted)>, PlayError> {
         let own =
             protocol.instance(&Request { bug: Some(bug.to_owned()), ..Request::default() })?;
         let limits = Limits { time: Some(time), ..Limits::default() };
-        let checked = own.check(&Options { limits, ..Options::default() }, &Watch::new())?;
+        let checked = own.check(&Options { limits, ..Options::default() }, watch)?;
         let Some((_, found)) = checked.report.counterexample() else { return Ok(None) };
         let steps = &found.steps[checked.prefix_steps..];
         let events = Vec::from_iter(steps.iter().map(|(event, _)| event.clone()));
@@ -85,6 +86,22 @@ impl Adopted {
     }
 }
 
+/// Like [`request_like`], but leaves the player the usual number of commands if the same steps can happen with it.
+fn with_all_commands(
+    protocol: &'static dyn Listed,
+    other: &dyn Instance,
+    events: &[EventView],
+) -> Result<Request, PlayError> {
+    let narrow = request_like(protocol, other, events)?;
+    let wide = narrow.clone().without("commands");
+    let steps = |request: &Request| -> Result<usize, PlayError> {
+        let game = protocol.instance(request)?;
+        Ok(follow(&mut game.begin(), &mut other.begin(), events)?.len())
+    };
+    let is_narrower = wide.set.len() < narrow.set.len();
+    Ok(if is_narrower && steps(&wide)? == steps(&narrow)? { wide } else { narrow })
+}
+
 /// Returns the request for a game with the servers, the variant and the bug of an instance, in which `events` happen.
 fn request_like(
     protocol: &'static dyn Listed,
@@ -96,7 +113,7 @@ fn request_like(
     let scope = Some(PLAY_SCOPE.to_owned());
     let mut request = Request { scope, bug: bug.map(str::to_owned), ..Request::default() };
     let usual = protocol.instance(&request)?.bounds();
-    // Clients repeat a command only after they have sent all of them, so the game must not have more.
+    // Clients may repeat a command only after they have sent all of them, and then the game must not have more.
     let commands = Vec::from_iter(events.iter().filter(|event| event.kind == "client"));
     let repeats = |(index, one): (usize, &&EventView)| {
         commands[..index].iter().any(|earlier| earlier.message == one.message)

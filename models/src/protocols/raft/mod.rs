@@ -126,11 +126,13 @@ pub struct Cluster {
     bounds: Bounds,
     bug: Option<SeededBug>,
     has_unbounded_faults: bool,
+    /// Number of times that clients repeat their first command before they send the second. Only free play has any.
+    early_resends: u8,
 }
 
 impl Cluster {
     fn new(bounds: Bounds, bug: Option<SeededBug>) -> Cluster {
-        Cluster { bounds, bug, has_unbounded_faults: false }
+        Cluster { bounds, bug, has_unbounded_faults: false, early_resends: 0 }
     }
 
     /// Returns the settings that all servers of the cluster share.
@@ -250,7 +252,7 @@ impl Protocol for Cluster {
     }
 
     fn command(&self, number: u8) -> Option<Message> {
-        Some(self.bounds.request(number))
+        Some(self.bounds.request(number.saturating_sub(self.early_resends).max(1)))
     }
 
     fn standing(&self, state: &State) -> Standing {

@@ -27,6 +27,11 @@ impl FreePlay<Cluster, Bounds> for Play {
         }
     }
 
+    // Nobody would play through all commands to see one repeated.
+    fn adapt(&self, cluster: &mut Cluster) {
+        cluster.early_resends = cluster.bounds.resends;
+    }
+
     fn choices(&self) -> &'static [(&'static str, &'static [&'static str])] {
         &[("servers", &["3", "4", "5"])]
     }
