@@ -1,13 +1,13 @@
 // The page of a scenario: one large caption, the ring, and the logs of all servers.
 
-import { html, useEffect, useKeys, useState } from './common/preact-helpers.js';
+import { html, useEffect, useKeys, useMemo, useState } from './common/preact-helpers.js';
 import { get } from './common/api.js';
 import { HelpDialog, Notice, TopBar, toggleTheme } from './common/dialogs.js';
 import { icon } from './common/icons.js';
 import { setQuery } from './common/links.js';
 import { ClusterRing, LOST_AT } from './common/ring.js';
 import { sentence } from './common/text.js';
-import { linkOfGame } from './play/game.js';
+import { codeOfGame, linkOfPlay } from './play/address.js';
 import { StatePicture } from './trace/panels.js';
 
 // Milliseconds in which a message moves on.
@@ -35,7 +35,8 @@ export function LessonPage({ trace, start, partsSwitch, hasServer }) {
   useKeys((key) => lessonKey(key, { ...moves, go, at, last, help: () => setHelp(true) }));
   useEffect(() => { document.title = `${protocol}: ${scenario.title} – Quorate`; }, []);
   const playOn = async () => {
-    location.hash = await linkOfGame(protocol, await get(`/scenarios/${protocol}/${scenario.name}/games/${at - first}`));
+    const game = await get(`/scenarios/${protocol}/${scenario.name}/games/${at - first}`);
+    location.hash = linkOfPlay(protocol, { game: await codeOfGame(game) });
   };
   return html`
     <${TopBar} place=${html`${protocol}<span class="quiet"> lesson</span>`} hasServer=${hasServer} help=${() => setHelp(true)}>${partsSwitch}<//>
@@ -47,7 +48,7 @@ export function LessonPage({ trace, start, partsSwitch, hasServer }) {
         <button type="button" class="text-button" name="back" title="The previous note (←)" disabled=${at === first} onClick=${moves.back}>${icon('previous')} Back</button>
         <button type="button" class="text-button primary" name="next" title="The next note (→)" disabled=${at === last} onClick=${moves.next}>Next ${icon('next')}</button>
         <input type="range" aria-label="Step" title="Single steps (j and k)" min=${first} max=${last} value=${at} onInput=${(event) => go(Number(event.target.value))} />
-        ${hasServer && scenario.cluster && html`<button type="button" class="text-button" name="play-on" onClick=${() => playOn().catch(setError)}>${icon('play')} Play on from here</button>`}
+        ${hasServer && scenario.cluster && html`<button type="button" class="text-button" name="play-on" onClick=${() => playOn().catch(setError)}>${icon('play')} <span>Play on<span class="wide-only"> from here</span></span></button>`}
         ${hasServer && html`<${NextLesson} protocol=${protocol} next=${scenario.next} isDue=${at === last} />`}
       </div>
       <div class="lesson-pictures">
@@ -67,14 +68,18 @@ function lessonKey(key, { back, next, go, at, last, help }) {
   return key in commands;
 }
 
-// A step without a note has its event as the caption.
+// The captions of all steps lie unseen below the shown one, so that nothing moves when a longer one comes.
 function LessonCaption({ trace, at, first }) {
+  const unseen = useMemo(() => Array.from({ length: trace.rows - first }, (_, index) => html`<div class="unseen">${captionOf(trace, first + index, first)}</div>`), [trace]);
+  return html`<div class="caption"><div aria-live="polite">${captionOf(trace, at, first)}</div>${unseen}</div>`;
+}
+
+// A step without a note has its event as the caption.
+function captionOf(trace, at, first) {
   const note = at === first ? trace.scenario.summary : trace.note(at);
   const place = at === first ? 'The beginning' : `Step ${trace.number(at)} of ${trace.lastNumber}`;
-  return html`<div class="caption" aria-live="polite">
-    <p class="quiet">${place}${note && at > first && `: ${trace.label(at)}`}</p>
-    <p class="note">${sentence(note || trace.label(at))}</p>
-  </div>`;
+  return html`<p class="quiet">${place}${note && at > first && `: ${trace.label(at)}`}</p>
+    <p class="note">${sentence(note || trace.label(at))}</p>`;
 }
 
 function NextLesson({ protocol, next, isDue }) {

@@ -9,7 +9,7 @@ import { HomePage } from './home/page.js';
 import { icon } from './common/icons.js';
 import { decode, fitsAddress, linkContent, linkOf, onNewAddress, readRoute, setQuery } from './common/links.js';
 import { MeasurePage } from './measure-page.js';
-import { loadPlay } from './play/game.js';
+import { loadPlay } from './play/address.js';
 import { PlayPage } from './play/page.js';
 import { ResultPage } from './result-page.js';
 import { ScopesPage } from './scopes-page.js';

@@ -1,11 +1,11 @@
 // The page for measurements: a form to start them, and the results as tables and curves.
 
-import { html, classes, useEffect, useKeys, useState } from './common/preact-helpers.js';
-import { post } from './common/api.js';
+import { html, classes, ignoreDoubleClick, useEffect, useKeys, useState } from './common/preact-helpers.js';
 import { HelpDialog, Notice, TopBar, toggleTheme } from './common/dialogs.js';
 import { VerdictHead } from './common/outcome.js';
 import { icon } from './common/icons.js';
 import { setQuery } from './common/links.js';
+import { useLongRequest } from './common/long-request.js';
 import { capital, count, label, plural, sentence } from './common/text.js';
 
 // Each curve has its own pattern of dashes, so that colour is not the only difference.
@@ -16,31 +16,26 @@ const HIGH = 200;
 /** The page with a form. `models` lists the protocols and their experiments; `wanted` is the experiment in
  * the URL, with its settings. */
 export function MeasurePage({ models, wanted }) {
-  const [form, setForm] = useState(() => formOf(models, wanted));
-  const [state, setState] = useState({ measured: null, busy: false, notice: null });
+  const measuring = useLongRequest('/measure');
   const [help, setHelp] = useState(false);
   const measurable = models.protocols.filter((one) => one.experiments.length > 0);
-  const protocol = measurable.find((one) => one.name === form.protocol) ?? measurable[0];
-  const experiment = protocol.experiments.find((one) => one.name === form.experiment) ?? protocol.experiments[0];
+  const protocol = measurable.find((one) => one.name === wanted.protocol) ?? measurable[0];
+  const experiment = protocol.experiments.find((one) => one.name === wanted.experiment) ?? protocol.experiments[0];
+  const [form, setForm] = useState(() => formOf(experiment, wanted.query));
   useKeys(pageKeys(() => setHelp(true)));
-  const run = async (published) => {
-    const set = Object.fromEntries(Object.entries(form.set).filter(([, value]) => value !== ''));
-    setState({ ...state, busy: true, notice: null });
-    try {
-      const measured = await post('/measure', { protocol: protocol.name, experiment: experiment.name, set: published ? {} : set, published, runs: Number(form.runs) || null });
-      setState({ measured, busy: false, notice: null });
-      if (!published) setQuery({ ...Object.fromEntries(experiment.parameters.map(({ name }) => [name, set[name] ?? null])), runs: form.runs });
-    } catch (error) {
-      setState({ ...state, busy: false, notice: { kind: 'bad', text: error.message, hint: error.hint } });
-    }
+  const run = (published) => {
+    ignoreDoubleClick();
+    const set = Object.fromEntries(Object.entries(form.set).filter(([, value]) => value.trim() !== ''));
+    setQuery({ ...Object.fromEntries(experiment.parameters.map(({ name }) => [name, set[name] ?? null])), runs: form.runs, published: published ? 1 : null });
+    measuring.send({ protocol: protocol.name, experiment: experiment.name, set: published ? {} : set, published, runs: Number(form.runs) || null });
   };
-  useEffect(() => { run(false); }, []);
+  useEffect(() => { run(wanted.query.has('published')); }, []);
   const choose = (value) => {
     const [one, other] = value.split(' ');
     location.hash = `#/measure/${one}/${other}`;
   };
   return html`<${TopBar} place="how fast a protocol is, and what it costs" hasServer=${true} help=${() => setHelp(true)} />
-    ${state.notice && html`<${Notice} ...${state.notice} close=${() => setState({ ...state, notice: null })} />`}
+    ${measuring.error && html`<${Notice} kind="bad" text=${measuring.error.message} hint=${measuring.error.hint} close=${measuring.forget} />`}
     <main class="home measure">
       <section class="start" aria-labelledby="measure-title"><h1 id="measure-title">Measure a protocol</h1>
         <form onSubmit=${(event) => { event.preventDefault(); run(false); }}>
@@ -52,12 +47,13 @@ export function MeasurePage({ models, wanted }) {
             ${one.values.length > 0 && html`<datalist id=${`values-${one.name}`}>${one.values.map((value) => html`<option key=${value} value=${value} />`)}</datalist>`}</label>`)}
             <label title="number of simulated runs for each combination of settings">runs<input name="runs" type="number" min="1" max="1000000" value=${form.runs} onInput=${(event) => setForm({ ...form, runs: event.target.value })} /></label></div>
           <p class="explain quiet">To measure several values, write for example 1,2,5 or 1-5.</p>
-          <div class="go"><button type="submit" class="text-button primary" disabled=${state.busy}>${icon('play')} Measure</button>
-            ${experiment.published.length > 0 && html`<button type="button" class="text-button" disabled=${state.busy} onClick=${() => run(true)}>${icon('file')} Repeat the tables of the paper</button>`}</div>
+          <div class="go"><button type="submit" class="text-button primary">${icon('play')} Measure</button>
+            ${experiment.published.length > 0 && html`<button type="button" class="text-button" name="published" onClick=${() => run(true)}>${icon('file')} Repeat the tables of the paper</button>`}
+            ${measuring.isBusy && html`<button type="button" class="text-button" name="stop" onClick=${measuring.stop}>${icon('stop')} Stop</button>`}</div>
         </form>
       </section>
-      <section class="measured" aria-labelledby="measured-title" aria-busy=${String(state.busy)}><h2 id="measured-title">Measured</h2>
-        ${state.measured ? html`<${Measured} data=${state.measured} heading="h3" />` : html`<p class="quiet">${state.busy ? 'Simulating…' : 'No results yet.'}</p>`}</section>
+      <section class="measured" aria-labelledby="measured-title" aria-busy=${String(measuring.isBusy)}><h2 id="measured-title">Measured</h2>
+        ${measuring.answer ? html`<${Measured} data=${measuring.answer} heading="h3" />` : html`<p class="quiet">${measuring.isBusy ? 'Simulating…' : 'No results yet.'}</p>`}</section>
     </main>
     ${help && html`<${HelpDialog} close=${() => setHelp(false)} />`}`;
 }
@@ -83,16 +79,21 @@ export function pageKeys(openHelp) {
   };
 }
 
-function formOf(models, { protocol, experiment, query }) {
-  const found = models.protocols.find((one) => one.name === protocol)?.experiments.find((one) => one.name === experiment);
-  const set = Object.fromEntries((found?.parameters ?? []).map(({ name }) => [name, query.get(name) ?? '']));
-  return { protocol, experiment, set, runs: query.get('runs') ?? '1000' };
+function formOf({ parameters }, query) {
+  const set = Object.fromEntries(parameters.map(({ name }) => [name, query.get(name) ?? '']));
+  return { set, runs: query.get('runs') ?? '1000' };
 }
 
 function Measured({ data, heading }) {
-  return html`${tablesOf(data).map((cases, index) => html`<${Cases} key=${index} data=${data} cases=${cases} Heading=${heading} />`)}
-    <p class="quiet">${plural(data.runs, 'run')}${data.cases.length > 1 && ' for each row'}${!data.complete && ' were requested, but fewer were made'}, with seed ${data.seed}. ± is the margin at a confidence of 95 %.</p>
+  return html`${!data.complete && html`<p class="incomplete">${icon('warning')} ${runsMade(data)}</p>`}
+    ${tablesOf(data).map((cases, index) => html`<${Cases} key=${index} data=${data} cases=${cases} Heading=${heading} />`)}
+    <p class="quiet">${plural(data.runs, 'run')}${data.cases.length > 1 && ' for each row'}${!data.complete && ' were requested'}, with seed ${data.seed}. ± is the margin at a confidence of 95 %.</p>
     <p class="quiet">${sentence(data.method)}</p>`;
+}
+
+function runsMade({ cases, runs }) {
+  const made = cases.reduce((sum, one) => sum + one.runs, 0);
+  return `The time ran out, or the measurement was stopped, after ${count(made)} of ${plural(runs * cases.length, 'run')}.`;
 }
 
 // Groups the results by the table in a paper with which they are compared.
@@ -113,9 +114,12 @@ function Cases({ data, cases, Heading }) {
   return html`<article class="panel">${table && html`<${Heading}>${table.title}<//><p class="quiet">${label(table.source, 300)}</p>`}
     <p class="quiet">${same}</p>
     <div class="scroll-x" tabindex="0" role="group" aria-label="Results"><table class="quantities"><thead><tr>${cases.length > 1 && html`<th scope="col"><span class="sr">line</span></th>`}${varied.map((name) => html`<th scope="col" key=${name}>${name}</th>`)}
+      ${!data.complete && html`<th scope="col">runs</th>`}
       ${data.quantities.map((one) => html`<th scope="col" key=${one.name} title=${one.summary}>${one.name}${one.unit && ` (${one.unit})`}</th>`)}</tr></thead>
     <tbody>${cases.map((one, index) => html`<tr key=${index}>${cases.length > 1 && html`<td><svg class="swatch" viewBox="0 0 28 8" aria-hidden="true"><path class=${lineClass(index)} stroke-dasharray=${DASHES[index % DASHES.length]} d="M0 4h28" /></svg></td>`}
       ${varied.map((name) => html`<th scope="row" key=${name}>${one.settings[name]}</th>`)}
+      ${!data.complete && html`<td class="runs-made">${count(one.runs)}</td>`}
+      ${one.values.length === 0 && data.quantities.map(({ name }) => html`<td key=${name}>–</td>`)}
       ${one.values.map((value, place) => html`<td key=${place} class=${classes(value.agrees === false && 'disagrees')}>${measuredText(value)}${value.printed && html` <span class="quiet">paper: ${value.printed}</span>`}${value.agrees === false && html` ${icon('cross')}<span class="sr">disagrees with the paper</span>`}</td>`)}</tr>`)}</tbody></table></div>
     ${table?.remark && html`<p class="quiet">${table.remark}</p>`}
     <${Curves} data=${data} cases=${cases} /></article>`;

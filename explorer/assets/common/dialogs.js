@@ -1,6 +1,6 @@
 // Dialogs, menus, notices, and the bar at the top of every page.
 
-import { html, classes, preference, setPreference, useEffect, useRef, useState } from './preact-helpers.js';
+import { html, classes, preference, setPreference, useEffect, useLayoutEffect, useRef, useState } from './preact-helpers.js';
 import { watchServer } from './api.js';
 import { LEGEND } from '../diagram/shapes.js';
 import { icon, logo } from './icons.js';
@@ -131,6 +131,8 @@ export function placeOf({ protocol, scope, bug }) {
 /** The bar at the top of a page: its subject, its tools, and a notice if the server has stopped. */
 export function TopBar({ place, hasServer, help, children }) {
   const [isThere, setThere] = useState(true);
+  // A new bar means a new page, which would otherwise open at the scroll position of the previous one.
+  useLayoutEffect(() => { scrollTo(0, 0); }, []);
   useEffect(() => (hasServer ? watchServer(setThere) : undefined), [hasServer]);
   return html`${!isThere && html`<${Notice} kind="bad" text="The server of this page has ended. You can still read the page, but it cannot load anything new." hint="To reconnect, start quorate explore on the same port." />`}<header class="topbar">
     ${hasServer ? html`<a class="brand" href="#/home">${logo()}<span>Quorate</span></a>` : html`<span class="brand">${logo()}<span>Quorate</span></span>`}
@@ -145,10 +147,10 @@ export function TopBar({ place, hasServer, help, children }) {
 const NOTICE_ICONS = { bad: 'cross', warning: 'warning', good: 'check' };
 
 /** A notice above the page: an error (`bad`), a warning, a success (`good`) or other information. `text`
- * may be a list of paragraphs. With `close`, the visitor can dismiss the notice. */
+ * may be a list of paragraphs. With `close`, the notice stays in view until the visitor dismisses it. */
 export function Notice({ kind, text, hint, close }) {
   const texts = [text].flat();
-  return html`<div class=${classes('notice', kind)} role=${kind === 'bad' ? 'alert' : 'status'}>
+  return html`<div class=${classes('notice', kind, close && 'in-view')} role=${kind === 'bad' ? 'alert' : 'status'}>
     ${icon(NOTICE_ICONS[kind] ?? 'info')}<div class="notice-text">${texts.map((one, index) => html`<p key=${index}>${one}${index === texts.length - 1 && hint && html` <span class="quiet">${hint}</span>`}</p>`)}</div>
     ${close && html`<button type="button" class="icon-button" aria-label="Dismiss" onClick=${close}>${icon('close')}</button>`}
   </div>`;

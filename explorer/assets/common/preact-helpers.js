@@ -51,6 +51,18 @@ export function useKeys(handler) {
   }, []);
 }
 
+/** Cancels the rest of a double click. Call it when a click starts work, because the page may move before the second
+ * click, which would then press something else. */
+export function ignoreDoubleClick() {
+  const cancel = (event) => {
+    if (event.detail > 1) {
+      event.preventDefault();
+      event.stopPropagation();
+    } else removeEventListener('click', cancel, true);
+  };
+  addEventListener('click', cancel, true);
+}
+
 /** Returns a setting that this browser has stored, or the default `otherwise`. */
 export function preference(name, otherwise) {
   try {

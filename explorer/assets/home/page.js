@@ -1,6 +1,6 @@
 // The home page: the lessons, then the ways to start a check, to open a file and to measure, and below them the checks.
 
-import { html, useEffect, useKeys, useRef, useState } from '../common/preact-helpers.js';
+import { html, ignoreDoubleClick, useEffect, useKeys, useRef, useState } from '../common/preact-helpers.js';
 import { ApiError, MOST_SENT, get, post } from '../common/api.js';
 import { HelpDialog, Notice, TopBar, toggleTheme } from '../common/dialogs.js';
 import { Runs } from './checks-data.js';
@@ -35,7 +35,7 @@ export function HomePage({ wanted, openTrace, openResult }) {
     else return false;
     return true;
   });
-  const start = (request) => { setNotice(null); return runs.start(request).then((run) => setNewest(run.id), say); };
+  const start = (request) => runs.start(request).then((run) => setNewest(run.id));
   const stop = (id) => runs.stop(id).catch(say);
   const open = async (files) => {
     setNotice({ kind: 'busy', text: `Reading and judging ${shorten(files.map((file) => file.name).join(', '), 80)}…` });
@@ -48,7 +48,7 @@ export function HomePage({ wanted, openTrace, openResult }) {
     ${notice && html`<${Notice} ...${notice} close=${() => setNotice(null)} />`}
     <main class="home first">${!wanted && lessons}<div class="ways">
       <section class="start" aria-labelledby="start-title"><h1 id="start-title">Check a protocol</h1>
-        ${models ? html`<${StartForm} models=${models} wanted=${wanted} start=${start} simulate=${(request) => { setNotice(null); simulate(request); }} />` : html`<p class="quiet">Loading…</p>`}</section>
+        ${models ? html`<${StartForm} models=${models} wanted=${wanted} start=${start} simulate=${simulate} say=${say} unsay=${() => setNotice(null)} />` : html`<p class="quiet">Loading…</p>`}</section>
       <section aria-labelledby="open-title"><h2 id="open-title">Open a file</h2><${OpenFile} open=${open} first=${first} /></section>
       ${models?.protocols.some((one) => one.experiments.length > 0) && html`<section aria-labelledby="to-measure-title"><h2 id="to-measure-title">Measure</h2>
         <div class="way to-measure"><a class="text-button" href="#/measure">${icon('target')} Measure a protocol</a><span class="quiet">how fast it is and what it costs, in many simulated runs</span></div></section>`}</div>
@@ -121,7 +121,12 @@ function OpenFile({ open, first }) {
   </div>`;
 }
 
-function StartForm({ models, wanted, start, simulate }) {
+function StartForm({ models, wanted, start, simulate, say, unsay }) {
+  const boundsPanel = useRef(null);
+  const send = useStarting(unsay, (error) => {
+    if (error.kind === 'bounds' && boundsPanel.current) boundsPanel.current.open = true;
+    say(error);
+  });
   const [form, setForm] = useState(() => initialForm(models, wanted));
   const protocol = models.protocols.find((one) => one.name === form.protocol) ?? models.protocols[0];
   const set = (change) => setForm({ ...form, ...change });
@@ -130,10 +135,10 @@ function StartForm({ models, wanted, start, simulate }) {
   const bugs = [...protocol.bugs, ...protocol.liveness_bugs];
   const bug = bugs.find((one) => one.name === form.bug);
   const network = form.network || bug?.network;
-  const bounds = Object.fromEntries(Object.entries(form.bounds).filter(([, value]) => value !== ''));
+  const bounds = Object.fromEntries(Object.entries(form.bounds).map(([name, value]) => [name, String(value).trim()]).filter(([, value]) => value !== ''));
   const submit = (event) => {
     event.preventDefault();
-    start({ protocol: protocol.name, scope: scope?.name, bug: bug?.name ?? null, network, set: bounds, keep_going: form.keepGoing });
+    send(start, { protocol: protocol.name, scope: scope?.name, bug: bug?.name ?? null, network, set: bounds, keep_going: form.keepGoing });
   };
   const chooseBug = (name) => {
     const chosen = bugs.find((one) => one.name === name);
@@ -152,14 +157,27 @@ function StartForm({ models, wanted, start, simulate }) {
     </div>
     <div class="go"><button type="submit" class="text-button primary">${icon('play')} Start</button>
       <button type="button" class="text-button simulate" title="Random runs for 30 seconds, without a scope: all bounds that you leave empty are drawn"
-        onClick=${() => simulate({ protocol: protocol.name, bug: bug?.name ?? null, set: bounds })}>Simulate</button>
+        onClick=${() => send(simulate, { protocol: protocol.name, bug: bug?.name ?? null, set: bounds })}>Simulate</button>
       <label class="check"><input type="checkbox" checked=${form.keepGoing} onChange=${() => set({ keepGoing: !form.keepGoing })} /> continue after a violation</label>
       <a class="link-button to-scopes" href=${`#/compare/${encodeURIComponent(protocol.name)}`}>compare scopes</a></div>
     <p class="explain">${bug ? html`${bug.summary} ${bug.breaks && html`Violates the property <strong>${bug.breaks}</strong>.`}` : html`${capital(protocol.summary)}${protocol.paper && html`: ${paperText(protocol.paper)}`}`}</p>
     ${scope && html`<p class="explain quiet">${scope.summary}</p>`}
-    <details class="bounds"><summary>Bounds</summary><div class="fields">${protocol.bounds.map((bound) => html`<${Bound} key=${bound.name} bound=${bound} value=${form.bounds[bound.name] ?? ''} otherwise=${scope?.bounds?.[bound.name]}
+    <details class="bounds" ref=${boundsPanel}><summary>Bounds</summary><div class="fields">${protocol.bounds.map((bound) => html`<${Bound} key=${bound.name} bound=${bound} value=${form.bounds[bound.name] ?? ''} otherwise=${scope?.bounds?.[bound.name]}
       change=${(value) => set({ bounds: { ...form.bounds, [bound.name]: value } })} />`)}</div></details>
   </form>`;
+}
+
+// Returns a function that passes a request to `begin`, once for a double click or while an earlier one is on its way.
+function useStarting(onStart, onError) {
+  const isStarting = useRef(false);
+  return async (begin, request) => {
+    if (isStarting.current) return;
+    isStarting.current = true;
+    ignoreDoubleClick();
+    onStart();
+    await begin(request).catch(onError);
+    isStarting.current = false;
+  };
 }
 
 // `choose` gets the name of a network, and a scope in which it is defined. The command line may have chosen a list of
@@ -185,11 +203,12 @@ function initialForm(models, wanted) {
   return { protocol, scope: wanted?.scope ?? scopeOf(models, protocol), bug: wanted?.bug ?? '', network: wanted?.network ?? '', bounds: { ...wanted?.set }, keepGoing: Boolean(wanted?.keep_going) };
 }
 
+// The server checks the values, because a browser cannot show its own error at a field that is folded away.
 function Bound({ bound, value, otherwise, change }) {
   const names = (bound.values ?? []).map((one) => (typeof one === 'string' ? one : one.name));
   const onInput = (event) => change(event.target.value);
   const asIs = otherwise === undefined ? 'as in the scope' : `${otherwise}`;
   return html`<label title=${bound.summary}>${bound.name}${bound.aliases.map((alias) => ` / ${alias}`)}${names.length
     ? html`<select value=${value} onChange=${onInput}><option value="">${asIs}</option>${names.map((name) => html`<option key=${name} value=${name}>${name}</option>`)}</select>`
-    : html`<input type="number" min=${bound.min} max=${bound.max} value=${value} placeholder=${asIs} onInput=${onInput} />`}</label>`;
+    : html`<input name=${bound.name} inputmode="numeric" value=${value} placeholder=${asIs} onInput=${onInput} />`}</label>`;
 }

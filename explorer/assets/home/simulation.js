@@ -14,11 +14,12 @@ export function useSimulation(say) {
   const [latest, setLatest] = useState(null);
   useEffect(() => {
     if (latest && latest.status !== 'running') return undefined;
-    const timer = setTimeout(() => get('/simulation').then(setLatest, say), latest ? LOOK_EVERY_MS : 0);
+    const fail = (error) => (latest ? setLatest({ ...latest, status: 'failed', error: error.message }) : say(error));
+    const timer = setTimeout(() => get('/simulation').then(setLatest, fail), latest ? LOOK_EVERY_MS : 0);
     return () => clearTimeout(timer);
   }, [latest]);
   // Each start takes the next seed, because the same one would repeat the runs.
-  const start = (request) => post('/simulation', { ...request, seed: (latest?.request?.seed ?? -1) + 1 }).then(setLatest, say);
+  const start = (request) => post('/simulation', { ...request, seed: (latest?.request?.seed ?? -1) + 1 }).then(setLatest);
   return [latest?.request ? latest : null, start];
 }
 

@@ -1,6 +1,6 @@
 // The buttons with which a player acts on servers and messages, and the menus that start another game.
 
-import { html } from '../common/preact-helpers.js';
+import { html, useState } from '../common/preact-helpers.js';
 import { icon } from '../common/icons.js';
 
 /** A row of buttons for each server. */
@@ -49,18 +49,30 @@ function MoveButton({ player: { game, take }, kind, find, otherwise, children })
   return html`<button type="button" class="text-button" data-move=${kind} disabled=${!move} title=${move ? move.label : otherwise} onClick=${() => take(find)}>${children}</button>`;
 }
 
-/** The menus for the protocol, its bounds and its seeded bug. Each choice begins a new game. */
-export function GameMenus({ setup: { menus, menu, chosen, needed }, game }) {
-  const { bug, bounds } = game.trace.data;
+/** The menus for the protocol, its bounds and its seeded bug. Each choice begins a new game, and keeps the others. */
+export function GameMenus({ setup: { menus, menu, settings, needed, first }, openGame }) {
+  const { bug, bounds } = first.trace.data;
+  // A further choice can come before the new game is there.
+  const [chosen, setChosen] = useState({});
   const choose = (name, value) => {
-    const all = Object.entries({ ...Object.fromEntries(chosen), bug, [name]: value }).filter(([, one]) => one);
-    location.hash = name === 'protocol' ? `#/play/${value}` : `#/play/${menu.protocol}?${new URLSearchParams(all)}`;
+    setChosen({ ...chosen, [name]: value });
+    const { protocol, ...all } = { protocol: menu.protocol, ...settings, bug, ...chosen, [name]: value };
+    openGame(protocol, protocol === menu.protocol ? all : offeredBy(menus.find((one) => one.protocol === protocol), all));
   };
-  const select = (name, current, values) => html`<label key=${name}>${name} <select name=${name} value=${current} disabled=${needed.some(([bound]) => bound === name)}
-    onChange=${(event) => choose(name, event.target.value)}>${[...new Set([...values, current])].map((value) => html`<option value=${value}>${value || 'none'}</option>`)}</select></label>`;
+  const select = (name, current, values, empty) => html`<label key=${name}>${name} <select name=${name} value=${chosen[name] ?? current} disabled=${name in needed}
+    onChange=${(event) => choose(name, event.target.value)}>${[...new Set([...values, current])].map((value) => html`<option value=${value}>${value || empty}</option>`)}</select></label>`;
+  // A lesson may have set bounds that have no menu otherwise.
+  const further = Object.keys(settings).filter((name) => !menu.choices.some(([bound]) => bound === name));
   return html`<div class="game-menus">
     ${select('protocol', menu.protocol, menus.map(({ protocol }) => protocol))}
     ${menu.choices.map(([bound, values]) => select(bound, String(bounds[bound]), values))}
-    ${select('bug', bug ?? '', ['', ...menu.bugs.map(([name]) => name)])}
+    ${further.map((bound) => select(bound, String(bounds[bound]), [''], 'as usual'))}
+    ${select('bug', bug ?? '', ['', ...menu.bugs.map(([name]) => name)], 'none')}
   </div>`;
+}
+
+// Returns those of the settings that the menus of another protocol have, too.
+function offeredBy({ choices }, settings) {
+  const offered = choices.filter(([bound, values]) => values.includes(settings[bound]));
+  return Object.fromEntries(offered.map(([bound]) => [bound, settings[bound]]));
 }

@@ -1,15 +1,14 @@
 // A game of free play. The server answers each move with the steps that the cluster then takes by itself, and the page
 // reveals them one by one. A further move discards those that are not revealed yet.
 
-import { useEffect, useRef, useState } from '../common/preact-helpers.js';
-import { get, post } from '../common/api.js';
-import { decode, encode, setQuery } from '../common/links.js';
+import { useRef, useState } from '../common/preact-helpers.js';
+import { post } from '../common/api.js';
 import { Trace } from '../trace/data.js';
 
 const MOST_UNDONE = 50;
 
 /** One moment of a game. Methods that change something return a new game. */
-class Game {
+export class Game {
   /** `answer` continues the path of `request`. Its first `at` steps have happened. The request's `remarks` tell when the
    * player has cut or healed links. */
   constructor(request, answer, at) {
@@ -122,12 +121,6 @@ function joinedTrace(old, steps, rest) {
   };
 }
 
-/** Returns the URL fragment of a game that has begun, with the bounds `set`, its `path` and the links that are `cut`. */
-export async function linkOfGame(protocol, { set, path, cut }, bug = null) {
-  const query = new URLSearchParams({ ...bug && { bug }, game: await encode({ set, path, cut }) });
-  return `#/play/${protocol}?${query}`;
-}
-
 // Returns the JSON of a trace as it was after `at` steps.
 function revealed(data, at) {
   const messages = data.messages.filter(({ sent }) => sent < at).map((message) => {
@@ -138,21 +131,7 @@ function revealed(data, at) {
   return { ...data, ...verdict, steps: data.steps.slice(0, at), messages };
 }
 
-/** Loads the game that a URL names, with the menus of all protocols. */
-export async function loadPlay({ parts: [, protocol], query }) {
-  const { protocols: menus, most_steps: mostSteps } = await get('/play');
-  const menu = menus.find((one) => protocol === undefined || one.protocol === protocol);
-  if (!menu) throw new Error(`${protocol ?? 'this program'} has no free play`);
-  const bug = query.get('bug') || null;
-  const needed = bug ? new Map(menu.bugs).get(bug) : [];
-  if (!needed) throw new Error(`free play of ${menu.protocol} has no seeded bug ${bug}`);
-  const chosen = menu.choices.filter(([bound]) => query.has(bound)).map(([bound]) => [bound, query.get(bound)]);
-  const { set = {}, path = [], cut = [], remarks = [] } = query.has('game') ? await decode(query.get('game')) : {};
-  const first = await Game.load({ protocol: menu.protocol, bug, set: { ...Object.fromEntries([...chosen, ...needed]), ...set }, path, cut, remarks });
-  return { menus, menu, mostSteps, chosen, needed, first, isPaused: query.has('game') || query.has('paused') };
-}
-
-/** Holds the current game, and keeps it in the URL. Changes wait for each other, so that no click is lost. */
+/** Holds the current game. Changes wait for each other, so that no click is lost. */
 export function useGame(first, onError) {
   const [game, setGame] = useState(first);
   const [waiting, setWaiting] = useState(0);
@@ -169,13 +148,6 @@ export function useGame(first, onError) {
     if (next !== now) own.earlier = [...own.earlier, now].slice(-MOST_UNDONE);
     return next;
   });
-  useEffect(() => {
-    let isCurrent = game !== first;
-    const { set, path, cut, remarks } = game.moment;
-    const [page] = location.hash.split('?');
-    encode({ set, path, cut, remarks }).then((code) => isCurrent && location.hash.startsWith(page) && setQuery({ game: code }));
-    return () => { isCurrent = false; };
-  }, [game]);
   return {
     game,
     isBusy: waiting > 0,

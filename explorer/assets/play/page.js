@@ -8,18 +8,16 @@ import { count, label } from '../common/text.js';
 import { Diagram } from '../diagram/diagram.js';
 import { FlightPanel, StatePicture } from '../trace/panels.js';
 import { ServerCards } from '../trace/server-cards.js';
+import { PLAY_SPEEDS, useGameAddress } from './address.js';
 import { GameMenus, MessageButtons, ServerControls } from './controls.js';
 import { useGame } from './game.js';
 import { InvariantsPanel } from './invariants.js';
 import { Stage } from './stage.js';
 
-// Milliseconds for a step.
-const PLAY_SPEEDS = { slow: 1600, normal: 700, fast: 150 };
-
 /** The page. `setup` is the result of `loadPlay`; `openTrace` shows a trace on its own page. */
 export function PlayPage({ setup, openTrace }) {
   const [isRunning, setRunning] = useState(!setup.isPaused);
-  const [speed, setSpeed] = useState('normal');
+  const [speed, setSpeed] = useState(setup.speed);
   // The cluster waits while the mouse is over the list of messages, so that no button moves away under it.
   const [isHeld, setHeld] = useState(false);
   const [error, setError] = useState(null);
@@ -35,6 +33,7 @@ export function PlayPage({ setup, openTrace }) {
   const { trace, at } = game;
   useLayoutEffect(() => { if (game.hasJustViolated) pause(); }, [game]);
   useTicks(player, isRunning && !isHeld, PLAY_SPEEDS[speed]);
+  const openGame = useGameAddress(setup, { game, speed, isRunning });
   const transport = transportOf(player, pause, () => setRunning(!isRunning));
   useKeys((key) => playKey(key, transport, () => setHelp(true)));
   const view = { at, pin: null };
@@ -47,13 +46,13 @@ export function PlayPage({ setup, openTrace }) {
     ${error && html`<${Notice} kind="bad" text=${`This did not work: ${error.message}`} hint=${error.hint} close=${() => setError(null)} />`}
     <main class="play-page" data-step=${at} data-rests=${String(game.rests)} aria-busy=${String(player.isBusy)} onClick=${dropFocus}>
       <h1 class="sr">Free play</h1>
-      <div class="play-bar">
+      <div class="play-bar" onKeyDown=${(event) => spaceInMenu(event, transport.toggle)}>
         <${PlayButtons} player=${player} transport=${transport} isRunning=${isRunning} speed=${speed} setSpeed=${setSpeed} />
-        <${GameMenus} setup=${setup} game=${game} />
+        <${GameMenus} setup=${setup} openGame=${openGame} />
       </div>
       <${PlayLimits} game=${game} mostSteps=${setup.mostSteps} />
       <div class="play-split">
-        <section class="cluster" aria-label="The cluster">
+        <section class="cluster" aria-label="The cluster" style=${`--servers: ${game.state.actors.length}`}>
           <${Stage} player=${player} interval=${PLAY_SPEEDS[speed]} />
           <p class="outlook">${outlookOf(game, isRunning && isHeld)}</p>
           <${ServerControls} player=${player} />
@@ -62,7 +61,7 @@ export function PlayPage({ setup, openTrace }) {
         </section>
         <div class="inspector play-picture" tabindex="0" role="region" aria-label="What the servers store"><${StatePicture} trace=${trace} view=${view} /></div>
         <div class="inspector" tabindex="0" role="region" aria-label="The current state">
-          <${InvariantsPanel} player=${player} pause=${pause} />
+          <${InvariantsPanel} player=${player} pause=${pause} openGame=${openGame} />
           <div onPointerEnter=${(event) => setHeld(event.pointerType === 'mouse')} onPointerLeave=${() => setHeld(false)}>
             <${FlightPanel} trace=${trace} view=${view} buttons=${(message) => html`<${MessageButtons} player=${player} message=${message} />`} />
           </div>
@@ -80,6 +79,13 @@ export function PlayPage({ setup, openTrace }) {
 // After a click with the mouse, the space bar is to pause the game, and not to press that button again.
 function dropFocus({ detail: clicks, target }) {
   if (clicks > 0) target.closest('button')?.blur();
+}
+
+// A menu keeps the focus after a choice, and the space bar would open it again. Enter and the arrows still operate it.
+function spaceInMenu(event, toggle) {
+  if (event.key !== ' ' || !event.target.matches('select')) return;
+  event.preventDefault();
+  toggle();
 }
 
 function useTicks({ game, isBusy, tick }, isOn, interval) {

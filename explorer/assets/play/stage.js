@@ -2,7 +2,7 @@
 
 import { html, classes } from '../common/preact-helpers.js';
 import { icon } from '../common/icons.js';
-import { ClusterRing, LOST_AT, RING, alongLink, ringPlaces } from '../common/ring.js';
+import { ClusterRing, LOST_AT } from '../common/ring.js';
 
 // The part of a link by which waiting messages are apart.
 const QUEUE_GAP = 0.1;
@@ -13,9 +13,8 @@ export function Stage({ player, interval }) {
   const { actors, network } = game.state;
   const { links } = game.answer;
   return html`<${ClusterRing} servers=${actors.map((actor, lane) => stageServer(player, actor, lane))} links=${links} isCut=${(link) => game.isCut(link)}
-      packets=${network.map((message) => stagePacket(player, message))} interval=${interval}>
-    ${links.map((link) => html`<${LinkSwitch} key=${String(link)} player=${player} link=${link} places=${ringPlaces(actors.length)} />`)}
-  <//>`;
+      packets=${network.map((message) => stagePacket(player, message))} interval=${interval}
+      onLink=${(link, style) => html`<${LinkSwitch} key=${String(link)} player=${player} link=${link} style=${style} />`} />`;
 }
 
 function stageServer({ game, take }, { name, crashed }, lane) {
@@ -51,14 +50,10 @@ function travelled(game, { id, from, to }) {
   return Math.max(0, LOST_AT - QUEUE_GAP * (ahead.length + 1));
 }
 
-function LinkSwitch({ player: { game, act }, link, places }) {
+function LinkSwitch({ player: { game, act }, link, style }) {
   const [one, other] = link;
-  // The links between opposite servers all cross in the middle.
-  const part = 2 * (other - one) === places.length ? 0.25 : 0.5;
-  const [x, y] = alongLink(places[one], places[other], part, 0);
   const isCut = game.isCut(link);
   const name = `${isCut ? 'Heal' : 'Cut'} the link between ${game.trace.names[one]} and ${game.trace.names[other]}`;
   return html`<button type="button" class=${classes('link-switch', isCut && 'cut')} aria-label=${name} title=${name}
-    style=${{ left: `${(100 * x) / RING.width}%`, top: `${(100 * y) / RING.height}%` }}
-    onClick=${() => act((now) => now.withLinks([link], !isCut))}>${icon(isCut ? 'cross' : 'scissors')}</button>`;
+    style=${style} onClick=${() => act((now) => now.withLinks([link], !isCut))}>${icon(isCut ? 'cross' : 'scissors')}</button>`;
 }

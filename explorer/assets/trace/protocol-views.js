@@ -19,7 +19,7 @@ export function ProtocolView({ view, before, lost = [] }) {
 function LogTable({ name, view, before, columns, cells, describe }) {
   const places = logPlaces([...view.servers, ...before?.servers ?? []], view.servers.some(({ commit }) => Number.isInteger(commit)));
   return html`<${LogScroller} name=${name} state=${view}><table class="logs">
-    <thead><tr><th scope="col">server</th><th scope="col">role</th>${columns.map((column) => html`<th scope="col" class=${`of-${column}`} key=${column}>${column}</th>`)}
+    <thead><tr><th scope="col">server</th><th scope="col">role</th>${columns.map((column) => html`<th scope="col" key=${column}>${column}</th>`)}
       ${logHeads(places)}<td class="rest"></td></tr></thead>
     <tbody>${view.servers.map((server, index) => {
       const old = before?.servers[index];
@@ -52,7 +52,7 @@ function LogsView({ view, before, lost }) {
   const hasTerms = has('commit') || view.servers.some((server) => server.term > 0);
   const columns = has('commit') ? ['term', 'vote', 'commit'] : hasTerms ? ['term'] : [];
   const describe = (entry) => ({ number: entry.term ?? '', text: entry.label });
-  const cell = (name, server, old) => html`<td key=${name} class=${`of-${name}`}>${name === 'term'
+  const cell = (name, server, old) => html`<td key=${name}>${name === 'term'
     ? html`<span class=${classes('chip', tint(server.term))}>${mark(server.term, old?.term)}</span>` : mark(server[name], old?.[name])}</td>`;
   return html`<section class="panel protocol-view" aria-labelledby="view-title">
     <div class="panel-head"><h2 id="view-title">Logs</h2><span class="quiet">a column for each index; ${hasTerms && 'the small number of an entry is its term; '}a solid border means committed; a dot marks a change</span></div>
