@@ -5,7 +5,7 @@ use quorate_browser::{Browser, Explorer, with_browser};
 use crate::readability::assert_readable;
 use crate::{SEEDED, assert_no_errors, choose, count, looks, on_trace, set_look, step, texts};
 
-fn with_explorer(test: impl AsyncFnOnce(&Browser, &Explorer)) {
+pub(crate) fn with_explorer(test: impl AsyncFnOnce(&Browser, &Explorer)) {
     with_browser(async |browser| {
         let explorer = Explorer::start(&[]);
         browser.size(1280, 800).await;
@@ -14,18 +14,18 @@ fn with_explorer(test: impl AsyncFnOnce(&Browser, &Explorer)) {
     });
 }
 
-async fn wait_for(browser: &Browser, selector: &str) {
+pub(crate) async fn wait_for(browser: &Browser, selector: &str) {
     browser.until(&format!("document.querySelector('{selector}') !== null")).await;
 }
 
 /// Clicks, and waits until the move is shown.
-async fn play(browser: &Browser, selector: &str) {
+pub(crate) async fn play(browser: &Browser, selector: &str) {
     browser.click(selector).await;
     wait_for(browser, ".play-page[aria-busy=false]").await;
 }
 
 /// Steps until the cluster rests, which is faster than letting it run.
-async fn settle(browser: &Browser) {
+pub(crate) async fn settle(browser: &Browser) {
     wait_for(browser, ".play-page").await;
     let step = "document.querySelector('[name=step]')";
     let steps = format!("Array.from({{ length: 40 }}, () => {step}.click())");

@@ -92,7 +92,7 @@ pub(crate) async fn assert_legible(browser: &Browser, what: &str, lenient: bool)
 
 // Skips the comment at the beginning of the script, because only the function after it is an
 // expression.
-fn layout_faults() -> &'static str {
+pub(crate) fn layout_faults() -> &'static str {
     &LAYOUT_FAULTS[LAYOUT_FAULTS.find("(lenient)").expect("a function")..]
 }
 

@@ -37,37 +37,6 @@ fn a_lesson_comes_first_and_leads_through_its_notes_to_the_next_one() {
 }
 
 #[test]
-fn each_note_of_each_lesson_fits_a_small_laptop() {
-    with_browser(async |browser| {
-        let explorer = Explorer::start(&[]);
-        browser.size(1280, 720).await;
-        browser.goto(&explorer.page("")).await;
-        browser.until("document.querySelector('.lessons') !== null").await;
-        let links = "[...document.querySelectorAll('.lessons a[href*=scenario]')]";
-        let routes = browser.js(&format!("{links}.map((link) => link.hash.slice(11))")).await;
-        let routes: Vec<String> = serde_json::from_value(routes).expect("routes");
-        assert_eq!(routes.len(), 26);
-        for route in routes {
-            open_lesson(browser, &explorer, &route).await;
-            loop {
-                let fits = "document.documentElement.scrollHeight <= innerHeight \
-                            && [...document.querySelectorAll('.scroll-x')].every((one) => one.scrollWidth <= one.clientWidth)";
-                assert_eq!(
-                    browser.js(fits).await,
-                    true,
-                    "{route}: {}",
-                    browser.text(".note").await
-                );
-                if count(browser, "[name=next]:disabled").await == 1 {
-                    break;
-                }
-                browser.js("document.querySelector('[name=next]').click()").await;
-            }
-        }
-    });
-}
-
-#[test]
 fn pictures_show_gaps_indices_losses_and_partitions() {
     with_browser(async |browser| {
         let explorer = Explorer::start(&[]);
