@@ -1,6 +1,6 @@
 // The page of a run: what happened, its timeline, its merged logs, and the commands that repeat and stop it.
 
-import { html, useEffect, useKeys, useMemo, useState } from '../common/preact-helpers.js';
+import { html, useKeys, useMemo, useState } from '../common/preact-helpers.js';
 import { Dialog, TopBar, toggleTheme } from '../common/dialogs.js';
 import { icon } from '../common/icons.js';
 import { readRoute, setQuery } from '../common/links.js';
@@ -65,11 +65,6 @@ function useRunLook(run) {
     return { moment: run.momentNamed(query.get('until')) ?? run.opening, span: spanWithin(run, isSpan ? span : run.data.span), find: query.get('find') ?? '', hidden: query.getAll('hide') };
   };
   const [look, setLook] = useState(read);
-  useEffect(() => {
-    const follow = () => setLook(read());
-    addEventListener('hashchange', follow);
-    return () => removeEventListener('hashchange', follow);
-  }, []);
   const change = (part) => {
     const { moment, span, find, hidden } = { ...look, ...part };
     setLook({ moment, span, find, hidden });
