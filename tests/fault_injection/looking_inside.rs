@@ -79,9 +79,11 @@ fn each_line_has_the_time_of_its_write_also_while_secrets_are_masked() {
 fn a_node_that_opens_its_output_again_does_not_erase_an_alarm() {
     let workshop = Workshop::new();
     let node = "echo worried; echo calm > /dev/stderr; echo again > /dev/fd/1; exec ./kv ok";
-    let (code, report) = workshop.record(&format!("{SHORT} --validate --alarm worried"), node);
-    assert_eq!(code, 1, "{report}");
-    assert_eq!(workshop.text_of("out/n1/log"), "worried\ncalm\nagain\n");
+    for options in [SHORT, &SHORT.replace("--deterministic", "")] {
+        let (code, report) = workshop.record(&format!("{options} --validate --alarm worried"), node);
+        assert_eq!(code, 1, "{report}");
+        assert_eq!(workshop.text_of("out/n1/log"), "worried\ncalm\nagain\n");
+    }
 }
 
 #[test]

@@ -5,6 +5,8 @@ use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom, Write};
 use std::path::{Path, PathBuf};
 use std::process::Stdio;
 use std::sync::Arc;
+use std::sync::mpsc::{Receiver, channel};
+use std::time::Duration;
 
 use formats::passwords::Passwords;
 
@@ -17,14 +19,19 @@ const LONGEST_LINE: usize = 16 << 20;
 /// does not start.
 const SHOWN: usize = 2_000;
 
+/// Longest wait for the last output of processes that have ended. A descendant that has escaped may keep their pipe open.
+const RELAY_TIMEOUT: Duration = Duration::from_secs(1);
+
 /// A file to which the output of processes is appended.
 ///
 /// If passwords are known, the processes write to a file without a name, and [`Log::copy`] masks and copies their
-/// lines. A pipe would not do: a server that a command of the user has started in the background would die of
+/// lines. A pipe would not always do: a server that a command of the user has started in the background would die of
 /// `SIGPIPE` after this program has ended.
 pub(crate) struct Log {
     file: File,
     unmasked: Option<Unmasked>,
+    /// Is closed once all output of [`Log::pipe`] has arrived.
+    relay: Option<Receiver<()>>,
 }
 
 /// The file without a name to which processes write, and what is needed to mask its lines.
@@ -51,7 +58,7 @@ impl Log {
     fn create(path: &Path, passwords: &Passwords, progress: &Arc<Progress>) -> io::Result<Log> {
         let file = OpenOptions::new().create(true).append(true).open(path)?;
         if passwords.is_empty() {
-            return Ok(Log { file, unmasked: None });
+            return Ok(Log { file, unmasked: None, relay: None });
         }
         // By this name, the supervisor knows whose lines these are.
         let prefix = format!("{}.", path.file_name().unwrap_or_default().display());
@@ -60,6 +67,7 @@ impl Log {
         let (reader, writer) = (BufReader::new(named.reopen()?), named.into_file());
         Ok(Log {
             file,
+            relay: None,
             unmasked: Some(Unmasked {
                 writer,
                 reader,
@@ -73,12 +81,35 @@ impl Log {
 
     /// Returns an output stream for a process.
     pub(crate) fn stream(&self) -> io::Result<Stdio> {
-        Ok(self
-            .unmasked
-            .as_ref()
-            .map_or(&self.file, |unmasked| &unmasked.writer)
-            .try_clone()?
-            .into())
+        self.target().map(Stdio::from)
+    }
+
+    fn target(&self) -> io::Result<File> {
+        self.unmasked.as_ref().map_or(&self.file, |unmasked| &unmasked.writer).try_clone()
+    }
+
+    /// Returns a stream by which a process cannot erase the log, as `> /dev/stderr` would. It is only for processes that
+    /// end before this program. A failure to write the log goes to `on_error`.
+    pub(crate) fn pipe(&mut self, on_error: impl FnOnce(io::Error) + Send + 'static) -> io::Result<Stdio> {
+        let ((mut reader, writer), mut target) = (io::pipe()?, self.target()?);
+        let (is_open, relay) = channel();
+        self.relay = Some(relay);
+        std::thread::spawn(move || {
+            if let Err(error) = io::copy(&mut reader, &mut target) {
+                on_error(error);
+                // A closed pipe would kill the process, and accuse it of a crash.
+                drop(io::copy(&mut reader, &mut io::sink()));
+            }
+            drop(is_open);
+        });
+        Ok(writer.into())
+    }
+
+    /// Waits for the rest of what processes that have ended have written to the pipe.
+    pub(crate) fn await_rest(&mut self) {
+        if let Some(relay) = self.relay.take() {
+            let _ = relay.recv_timeout(RELAY_TIMEOUT);
+        }
     }
 
     /// Copies the complete lines that processes have written since the last call.
@@ -102,6 +133,7 @@ impl Log {
 
 impl Drop for Log {
     fn drop(&mut self) {
+        self.await_rest();
         self.copy();
         if let Some(unmasked) = &mut self.unmasked {
             unmasked.write_line(&mut self.file);

@@ -54,6 +54,8 @@ pub(crate) struct Node {
     pub(crate) directory: PathBuf,
     /// Folder within the data whose files are kept when the data is deleted.
     pub(crate) write_ahead_log: Option<&'static str>,
+    /// Whether the user has written the command.
+    pub(crate) has_own_command: bool,
     environment: Arc<dyn Environment>,
     passwords: Passwords,
     progress: Arc<Progress>,
@@ -126,6 +128,7 @@ impl Node {
             command,
             directory,
             write_ahead_log: None,
+            has_own_command: false,
             environment: Arc::clone(&output.environment),
             passwords: output.passwords.clone(),
             progress: Arc::clone(&output.progress),
@@ -150,12 +153,19 @@ impl Node {
             log: String::new(),
         };
         let spawn = || -> std::io::Result<(Child, Log)> {
-            let (log, mut command) =
+            let (mut log, mut command) =
                 (Log::open(&self.log(), &self.passwords, &self.progress)?, Command::new("sh"));
             command.args(["-c", WRAPPER_SCRIPT, "sh"]).args(&self.command);
             // Many logs name no zone, and only in UTC do their times fit `zero_unix_seconds`.
             command.env("TZ", "UTC");
-            command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(log.stream()?);
+            // The supervisor protects a log by itself.
+            let output = if self.has_own_command && !self.environment.has_virtual_time() {
+                let (progress, path) = (Arc::clone(&self.progress), self.log());
+                log.pipe(move |error| progress.fail(&path, &error))?
+            } else {
+                log.stream()?
+            };
+            command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(output);
             self.environment
                 .order(&Order::Start { node: self.index, directory: Node::data(&self.directory) });
             Ok((command.process_group(0).spawn()?, log))
@@ -176,6 +186,9 @@ impl Node {
     pub(crate) fn ended(&mut self) -> Option<End> {
         let running = self.running.as_mut()?;
         let status = running.shell.try_wait();
+        if matches!(status, Ok(Some(_))) {
+            running.log.await_rest();
+        }
         running.log.copy();
         status.ok()?.map(End)
     }

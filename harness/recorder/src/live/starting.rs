@@ -81,6 +81,7 @@ fn try_start(launcher: &dyn Launcher, plan: &Plan, output: &Output) -> Result<Cl
     let nodes = nodes
         .map(|((index, member), directory)| Node::new(index, member.command, directory, output));
     let mut nodes = Vec::from_iter(nodes);
+    nodes.iter_mut().for_each(|node| node.has_own_command = plan.node_command.is_some());
     let mut cluster = Cluster {
         helpers: nodes.split_off(plan.nodes),
         nodes,
