@@ -6,13 +6,13 @@ use consistency::guarantees;
 use consistency::judge::{Answer, Judge, Judgement, Unproved, Weaker};
 use explanations::ShortReason;
 use formats::JsonLines;
-use history::{FaultPeriod, Format, Function, History, Key, Outcome, Timeline, Value};
+use history::{FaultPeriod, Format, Function, History, Key, Operation, Outcome, Timeline, Value};
 use linearize::Level;
 
 use super::survey::SurveyView;
 use super::{
     ClockView, CoreView, Explanation, FaultView, HistoryPage, KeyView, LevelView, OperationView,
-    Process, RecordedView, Words, transactions,
+    Process, RecordedView, Words,
 };
 use crate::SCHEMA;
 
@@ -224,6 +224,14 @@ pub(crate) fn key_name(history: &History, key: Key) -> String {
     text.to_owned()
 }
 
+/// Returns the name of the key of each step, or nothing if the operation is no transaction.
+pub(crate) fn keys_of_steps(
+    history: &History,
+    operation: &Operation,
+) -> impl Iterator<Item = String> {
+    history.steps(operation).unwrap_or_default().iter().map(|step| key_name(history, step.key))
+}
+
 pub(crate) fn operation(
     history: &History,
     words: &Words,
@@ -242,7 +250,7 @@ pub(crate) fn operation(
         id,
         process: operation.process as usize,
         key: operation.key.map(|key| key_name(history, key)),
-        keys: transactions::keys_of(history, operation).collect(),
+        keys: keys_of_steps(history, operation).collect(),
         label: (words.operation)(history, operation),
         function: Function::name(operation.function, &history.names).to_owned(),
         call: timeline.at(operation.call),

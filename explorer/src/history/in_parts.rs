@@ -11,8 +11,8 @@ use serde::Serialize;
 use serde_json::json;
 
 use super::build::{
-    contradicting_operations, core_view, key_name, keys_in_order, operation, places_in_order,
-    verdict,
+    contradicting_operations, core_view, key_name, keys_in_order, keys_of_steps, operation,
+    places_in_order, verdict,
 };
 use super::states::places_of_key;
 use super::{CoreView, Explanation, OperationView, StatesView, Words, transactions, workloads};
@@ -168,7 +168,7 @@ impl Recording {
         let wanted = text.to_lowercase();
         let key = wanted.strip_prefix("key ").map(str::trim_start);
         let matches = |operation: &Operation| {
-            let mut keys = transactions::keys_of(&self.history, operation);
+            let mut keys = keys_of_steps(&self.history, operation);
             key.is_some_and(|key| keys.any(|used| used.to_lowercase() == key))
                 || (self.words.operation)(&self.history, operation).to_lowercase().contains(&wanted)
         };

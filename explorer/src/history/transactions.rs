@@ -2,7 +2,7 @@
 
 use consistency::guarantees;
 use consistency::isolation::{Dependency, Finding, IsolationReport, Level, OBJECT};
-use history::{History, Operation, Timeline};
+use history::{History, Timeline};
 use serde::Serialize;
 
 use super::build::{Judged, core_of, key_name, page_of};
@@ -61,11 +61,6 @@ impl HistoryPage {
         let further = further.into_iter().map(anomaly).collect();
         HistoryPage { further, ..page_of(history, judged, words, &timeline, guarantees) }
     }
-}
-
-/// Returns the name of the key of each step, or nothing if the operation is no transaction.
-pub(super) fn keys_of(history: &History, operation: &Operation) -> impl Iterator<Item = String> {
-    history.steps(operation).unwrap_or_default().iter().map(|step| key_name(history, step.key))
 }
 
 /// Returns the position of each transaction in the serial order, if there is one that keeps real time. The page marks
