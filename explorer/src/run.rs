@@ -11,13 +11,13 @@ pub struct RunView {
     pub summary: Vec<String>,
     /// The system, its settings and so on, each with its name.
     pub facts: Vec<(&'static str, String)>,
-    /// The command that repeats the run, unless its files are not kept.
-    pub replay: Option<String>,
+    /// The command that repeats the run.
+    pub replay: String,
     /// The beginning and the end of the run.
     pub span: (i64, i64),
     /// The time at which the finding has shown, if there is one.
     pub moment: Option<i64>,
-    /// The line that shows it, such as `n1/log:46`, if there is one.
+    /// The line or the crash that shows it, such as `n1/log:46`, if there is one.
     pub place: Option<String>,
     /// The names of the nodes, and that of the test if there is one.
     pub lanes: Vec<String>,

@@ -56,7 +56,7 @@ fn the_linearization_of_a_history_keeps_the_real_time_order() {
 "#,
     );
     assert_eq!((view.verdict, view.core.is_none(), view.omitted), ("linearizable", true, 0));
-    assert_eq!((view.clock.unit, view.clock.base.as_str()), ("ns", "1000"));
+    assert_eq!((view.clock.unit, view.clock.base.as_str()), ("ns", "0"));
     let names: Vec<_> = view.processes.iter().map(|process| process.name.as_str()).collect();
     assert_eq!(names, ["a", "b", "c"]);
     let keys: BTreeMap<_, _> =
@@ -64,7 +64,7 @@ fn the_linearization_of_a_history_keeps_the_real_time_order() {
     assert_eq!((keys["x"].operations, keys["y"].operations), (3, 2));
     assert!(view.keys.iter().all(|key| key.verdict == "linearizable"));
     let pending = &view.operations[3];
-    assert_eq!((pending.outcome, pending.end, pending.call), ("pending", None, 15));
+    assert_eq!((pending.outcome, pending.end, pending.call), ("pending", None, 1015));
     assert_eq!(view.operations[0].node.as_deref(), Some("n1"));
     for one in &view.operations {
         for other in view.operations.iter().filter(|other| other.key == one.key) {

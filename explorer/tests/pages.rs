@@ -61,10 +61,10 @@ fn the_rows_of_a_finding_have_their_times_and_their_watch() {
     let rows = page["history"]["findings"][0]["rows"].as_array().expect("rows");
     let places =
         rows.iter().map(|row| json!([row["id"], row["call"], row["return"], row["watch"]]));
-    let watch = json!({"id": 1, "node": "n2", "responses": [6, 13]});
+    let watch = json!({"id": 1, "node": "n2", "responses": [106, 113]});
     assert_eq!(
         Value::from_iter(places),
-        json!([[null, 6, 6, watch], [1, 5, 8, null], [null, 13, 13, watch]])
+        json!([[null, 106, 106, watch], [1, 105, 108, null], [null, 113, 113, watch]])
     );
 }
 

@@ -107,7 +107,7 @@ fn any_key_can_be_judged_separately() {
     assert_eq!(of_b["verdict"], "not-linearizable");
     // Operations of a single key must still have their indices in the whole recording.
     assert_eq!(of_b["core"]["operations"], json!([4, 5]), "{of_b}");
-    assert_eq!((&of_b["core"]["from"], &of_b["core"]["to"]), (&json!(60), &json!(90)));
+    assert_eq!((&of_b["core"]["from"], &of_b["core"]["to"]), (&json!(160), &json!(190)));
     let of_c = judge("c");
     assert_eq!((&of_c["verdict"], &of_c["orders"]), (&json!("linearizable"), &json!([[7]])));
     assert_eq!(judge("a")["core"], view["core"]);

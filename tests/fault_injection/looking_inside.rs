@@ -80,7 +80,8 @@ fn a_node_that_opens_its_output_again_does_not_erase_an_alarm() {
     let workshop = Workshop::new();
     let node = "echo worried; echo calm > /dev/stderr; echo again > /dev/fd/1; exec ./kv ok";
     for options in [SHORT, &SHORT.replace("--deterministic", "")] {
-        let (code, report) = workshop.record(&format!("{options} --validate --alarm worried"), node);
+        let (code, report) =
+            workshop.record(&format!("{options} --validate --alarm worried"), node);
         assert_eq!(code, 1, "{report}");
         assert_eq!(workshop.text_of("out/n1/log"), "worried\ncalm\nagain\n");
     }
@@ -147,7 +148,8 @@ fn the_timeline_has_the_sync_and_the_traffic_of_each_write() {
 #[ignore = "starts live servers"]
 fn a_replay_stops_at_a_line_a_time_or_an_operation_and_keeps_the_files() {
     let workshop = Workshop::with_ticking();
-    assert_eq!(workshop.record(SHORT, TICKING).0, 0);
+    // With a secret, lines reach the log only later.
+    assert_eq!(workshop.record(&format!("{SHORT} --env TOKEN"), TICKING).0, 0);
     let stop = |moment: &str| {
         let (code, report) =
             result(workshop.quorate(&format!("replay out --trust --until {moment}")));
@@ -179,6 +181,8 @@ fn a_replay_stops_at_a_line_a_time_or_an_operation_and_keeps_the_files() {
         workshop.assert_refused(&format!("out --trust --out never --until {moment}"), words);
         assert!(!workshop.path("never").exists(), "{moment}");
     }
+    workshop.assert_refused("out --trust --var VERBOSE=made-up", "seems to contain a secret");
+    workshop.assert_refused("out --trust --report page.html", "needs its files");
     workshop.write_program("ticking", "#!/bin/sh\necho another\n");
     workshop.assert_refused("out --trust --until 1s", "differs from the recording");
 }
@@ -208,6 +212,22 @@ fn gdb_finds_a_node_at_its_line_or_its_crash_and_writes_its_core() {
     gdb.args(["program", "file"].map(|field| report["cores"][0][field].as_str().unwrap()));
     let stack = String::from_utf8(gdb.output().unwrap().stdout).unwrap();
     assert!(stack.contains("follow_null ()"), "{stack}");
+
+    let (_, report) = result(workshop.quorate("replay out --trust --out kept"));
+    assert_eq!(workshop.page_of("kept/report.html")["run"]["place"], "crash:1", "{report}");
+}
+
+#[test]
+#[ignore = "starts live servers"]
+fn another_command_that_hides_a_finding_is_no_repair() {
+    let workshop = Workshop::new();
+    let options = "--deterministic --nodes 1 --seconds 1 --rate 5 --clients 1 --faults none --validate --alarm bad";
+    assert_eq!(workshop.record(options, "/bin/echo bad; exec ./kv ok").0, 1);
+    let mut replay = workshop.quorate("replay out --trust");
+    replay.args(["--node-command", "exec ./kv ok"]);
+    let (code, report) = result(replay);
+    assert_eq!((code, &report["runs"]), (3, &json!(33)), "{report}");
+    assert_eq!(report["comparison"]["changed_inputs"], json!([]));
 }
 
 #[test]

@@ -100,19 +100,19 @@ function RunVerdict({ run, result: { outcome, partsSwitch }, select }) {
 
 function RunMoment({ run, moment }) {
   const all = run.happenings(moment);
-  const command = run.data.replay && `${run.data.replay} --until ${moment.until}`;
+  const command = `${run.data.replay} --until ${moment.until}`;
   return html`<section class="panel run-moment" aria-label="The chosen moment">
     <div class="panel-head"><h2>At ${runTime(moment.at)}</h2></div>
     <ul>${all.slice(0, MOST_TOLD).map((text) => html`<li><bdi>${sentence(shorten(text, 1000))}</bdi></li>`)}${all.length > MOST_TOLD && html`<li class="quiet">and ${all.length - MOST_TOLD} more</li>`}</ul>
-    ${command && html`<p class="quiet">This command stops the cluster here, and keeps its files. Add <code>--gdb n1</code> or <code>--core n1</code> to look inside a node.</p>
-      <${RunCommand} command=${command} />`}
+    <p class="quiet">This command stops the cluster here, and keeps its files. Add <code>--gdb NODE</code> or <code>--core NODE</code> to look inside a node.</p>
+    <${RunCommand} command=${command} />
   </section>`;
 }
 
 function RunFacts({ data: { facts, replay } }) {
   return html`<section class="panel run-facts" aria-label="The system and its settings">
     <dl>${facts.map(([name, text]) => html`<dt>${name}</dt><dd>${label(text, 2000)}</dd>`)}
-      ${replay && html`<dt>run it again</dt><dd><${RunCommand} command=${replay} /></dd>`}</dl>
+      <dt>run it again</dt><dd><${RunCommand} command=${replay} /></dd></dl>
   </section>`;
 }
 

@@ -26,7 +26,7 @@
 //! | `places`, `file_uses`, `virtual_files` | Which files are on a node's disk, and which show other contents. |
 //! | `lifecycle`, `tracee`, `descriptors`, `procfs` | Processes under ptrace. |
 //! | `aiming` | Stops a node amid its work, so that a fault can fall there. |
-//! | `observing`, `halting` | Note when things happen, and halt a replay at such a moment for a debugger. |
+//! | `observer`, `observing`, `halting` | Note when things happen, and halt a replay at such a moment for a debugger. |
 //! | `shortcuts` | Saves the stops of reads and writes that cannot block. |
 //! | `x86_64`, `traps`, `random_device` | Registers, the vDSO, and instructions such as `rdtsc` and `rdrand`. |
 //! | `raw` | All `unsafe` code. |

@@ -60,7 +60,9 @@ pub enum Halt {
 pub struct Standstill {
     /// The process and the thread that have logged, reported or crashed, unless the halt was at a time.
     pub thread: Option<(i32, i32)>,
-    /// All processes but the first, in the order of their beginnings.
+    /// For each log that has a deleted file in its place, the lines that have not been copied from there.
+    pub uncopied: BTreeMap<String, String>,
+    /// All processes but the first and those with which it has started nodes, in the order of their beginnings.
     pub processes: Vec<StillProcess>,
 }
 

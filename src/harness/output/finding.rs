@@ -112,7 +112,7 @@ pub(crate) struct Finding {
     pub(crate) name: String,
     pub(crate) summary: String,
     pub(crate) at_ns: Option<u64>,
-    /// The line that shows it, such as `n1/log:46`.
+    /// The line or the crash that shows it, such as `n1/log:46`.
     pub(crate) place: Option<String>,
     /// What an assertion says about its failure, in JSON.
     pub(crate) details: Option<String>,

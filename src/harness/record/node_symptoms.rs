@@ -12,6 +12,9 @@ use super::symptoms::{ALARM, Symptom, distinct, lines};
 use super::test_symptoms;
 use crate::harness::output::finding::RecordedFault;
 
+/// The word before the number of a crash, where a line of a file could stand.
+pub(super) const CRASH: &str = "crash";
+
 /// Number of a message's words that its name has.
 const WORDS_IN_NAME: usize = 6;
 
@@ -132,18 +135,25 @@ impl<'a> Nodes<'a> {
         processes.find(|node| Plan::node_name(*node) == abort.nodes).unwrap_or(0)
     }
 
+    /// Returns the number, from 1, of the crash that an abort is about, if the timeline has it.
+    pub(super) fn crash_of(&self, abort: &RecordedFault) -> Option<usize> {
+        let is_crash = abort.fault == ABORT && abort.note.contains(DIED_OF);
+        Some(self.last_before(abort, &self.logs.timeline().filter(|_| is_crash)?.crashes)? + 1)
+    }
+
     /// Returns when a node has crashed or ended. Its line has the time at which the recorder has noticed that.
     pub(super) fn time_of_abort(&self, abort: &RecordedFault) -> u64 {
-        let (node, noticed) = (self.node_of(abort), abort.from_ns.cast_signed());
-        let last = |events: &[(usize, i64)]| {
-            events.iter().rfind(|(own, at)| *own == node && *at <= noticed).map(|(_, at)| *at)
-        };
-        let exact = self.logs.timeline().and_then(|timeline| {
-            last(&timeline.crashes)
-                .filter(|_| abort.note.contains(DIED_OF))
-                .or(last(&timeline.ends))
+        let exact = self.logs.timeline().and_then(|timeline| match self.crash_of(abort) {
+            Some(number) => Some(timeline.crashes[number - 1].1),
+            None => Some(timeline.ends[self.last_before(abort, &timeline.ends)?].1),
         });
-        exact.unwrap_or(noticed).max(0).cast_unsigned()
+        exact.map_or(abort.from_ns, |at| at.max(0).cast_unsigned())
+    }
+
+    /// Returns the index of the last of these events that the node of an abort had before it was noticed.
+    fn last_before(&self, abort: &RecordedFault, events: &[(usize, i64)]) -> Option<usize> {
+        let (node, noticed) = (self.node_of(abort), abort.from_ns.cast_signed());
+        events.iter().rposition(|(own, at)| *own == node && *at <= noticed)
     }
 
     fn abort(&self, fault: &RecordedFault) -> Symptom {
@@ -163,9 +173,10 @@ impl<'a> Nodes<'a> {
             (None, None) => format!("{} {how}: it logged nothing", fault.nodes),
         };
         let name = name_of(ABORT, words.as_deref().or(signal).unwrap_or("it logged nothing"));
+        let crash = self.crash_of(fault).map(|number| (CRASH.to_owned(), number));
         Symptom {
             at: Some(self.time_of_abort(fault)),
-            place: last.map(|ExitMessage { line, .. }| (log_of(node), line)),
+            place: last.map(|ExitMessage { line, .. }| (log_of(node), line)).or(crash),
             // A helper is no part of the system, but may have checked it.
             is_certain: is_crash || self.mode != RunMode::RealTime && node < self.description.nodes,
             ..Symptom::new(&name, summary)

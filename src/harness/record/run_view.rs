@@ -8,12 +8,9 @@ use recorder::{ABORT, Plan, Program, System, TestFailure, with_host_names};
 
 use super::assertions::Milestone;
 use super::node_logs::{NodeLogs, log_of};
-use super::node_symptoms::{Nodes, RunMode};
+use super::node_symptoms::{CRASH, Nodes, RunMode};
 use crate::harness::output::finding::{Finding, LogLine, RecordedFault};
 use crate::shared::runtime::error::Failure;
-
-/// The word before the number of a crash, in a value of `--until`.
-pub(super) const CRASH: &str = "crash";
 
 /// Bytes of logs that a page has, so that it can be attached to a bug report.
 const MOST_LOGGED: usize = 8 << 20;
@@ -39,7 +36,7 @@ pub(super) fn clock_in_words(timeline: &Timeline) -> String {
     let [before, end] = [-timeline.from_ns, timeline.to_ns].map(|time| time as f64 / 1e9);
     let (minutes, seconds) = (before.div_euclid(60.0), before.rem_euclid(60.0));
     format!(
-        "at 0 s, a right clock of a node shows 00:{minutes:02.0}:{seconds:06.3}; the run ends at {end:.2} s"
+        "at 0 s, the clocks of the nodes show 00:{minutes:02.0}:{seconds:06.3}, unless a fault has set them wrong; the run ends at {end:.2} s"
     )
 }
 
@@ -63,7 +60,7 @@ impl RunFiles<'_> {
         Ok(Some(RunView {
             summary: finding.map(Finding::in_two_sentences).unwrap_or_default(),
             facts: self.facts(&timeline, finding),
-            replay: Some(self.replay.clone()),
+            replay: self.replay.clone(),
             span: (timeline.from_ns, timeline.to_ns),
             moment,
             place: finding.and_then(|finding| finding.place.clone()),
@@ -177,7 +174,7 @@ impl RunFiles<'_> {
             to: to.cast_signed(),
             name: fault.fault.clone(),
             text,
-            until: None,
+            until: nodes.crash_of(fault).map(|number| format!("{CRASH}:{number}")),
         }
     }
 

@@ -26,7 +26,7 @@ pub(super) struct Symptom {
     /// The time of the history by which it has shown, if that is known.
     #[serde(rename = "at_ns")]
     pub(super) at: Option<u64>,
-    /// The file of the recording, and the line of it, that show it.
+    /// The file of the recording and the line of it that show it, or else `crash` and the number of one.
     #[serde(skip)]
     pub(super) place: Option<(String, usize)>,
     /// False if a correct system can show it, too.

@@ -90,7 +90,10 @@ impl Log {
 
     /// Returns a stream by which a process cannot erase the log, as `> /dev/stderr` would. It is only for processes that
     /// end before this program. A failure to write the log goes to `on_error`.
-    pub(crate) fn pipe(&mut self, on_error: impl FnOnce(io::Error) + Send + 'static) -> io::Result<Stdio> {
+    pub(crate) fn pipe(
+        &mut self,
+        on_error: impl FnOnce(io::Error) + Send + 'static,
+    ) -> io::Result<Stdio> {
         let ((mut reader, writer), mut target) = (io::pipe()?, self.target()?);
         let (is_open, relay) = channel();
         self.relay = Some(relay);

@@ -18,6 +18,9 @@ use crate::{Error, Object, Plan, Program, Schedule, Sessions, System, Test, Vari
 /// Bound of drawn seeds. They are saved as numbers in JSON, of which many readers keep only 53 bits.
 pub(super) const SEED_LIMIT: u64 = 1 << 48;
 
+/// A value of `--env` with fewer bytes, such as `1` or `debug`, can be in a command by chance.
+const SHORTEST_SECRET: usize = 6;
+
 /// The variables by which programs are found. Others would let the terminal change a run, or be secret.
 const INHERITED: [&str; 9] = [
     "CLASSPATH",
@@ -243,7 +246,11 @@ impl Recipe {
     /// # Errors
     /// It does, or the recipe is impossible.
     pub fn refuse_secrets(&self, system: &dyn System) -> Result<(), Error> {
-        let passwords = self.plan(system)?.passwords(&command_line());
+        let mut passwords = self.plan(system)?.passwords(&command_line());
+        let values = self.secret_variables.iter().flat_map(std::env::var);
+        values
+            .filter(|value| value.len() >= SHORTEST_SECRET)
+            .for_each(|value| passwords.add(&value));
         let commands = self.commands(system);
         let in_command = commands.iter().find(|command| passwords.masked(command) != **command);
         let place = match in_command.and_then(|command| command.split(' ').next()) {

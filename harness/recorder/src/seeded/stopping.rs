@@ -1,5 +1,7 @@
 //! Replays a recording until a moment, and finds the processes of the stopped cluster on this machine.
 
+use std::fs::File;
+use std::io::Write;
 use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 
@@ -68,6 +70,12 @@ impl Recipe {
         mask_histories(directory, &self.secrets())?;
         self.cut_full_logs(directory)?;
         let halted = halted.map_err(|error| Error::Plan(error.to_string()))?;
+        for (log, lines) in halted.iter().flat_map(|run| &run.standstill.uncopied) {
+            let (path, masked) = (directory.join(log), self.secrets().masked(lines));
+            let file = File::options().append(true).open(&path);
+            file.and_then(|mut file| file.write_all(masked.as_bytes()))
+                .map_err(|error| Error::file(&path, format!("cannot be written: {error}")))?;
+        }
         Ok(halted.map(|run| StoppedCluster { processes: processes_of(&run), run }))
     }
 }

@@ -5,7 +5,8 @@ use nix::sys::ptrace;
 use super::calls::Action;
 use super::clocks::EPOCH;
 use super::machine::Machine;
-use super::threads::Thread;
+use super::network::OUTSIDE;
+use super::threads::{Process, Thread};
 use super::tracee::Tracee;
 use super::{outside, procfs, raw};
 use crate::job::Event;
@@ -59,7 +60,10 @@ impl Machine {
 
     /// The supervisor then only waits for its caller, whose end kills all processes.
     fn stand_still(&mut self, cause: Option<&mut Thread>) -> ! {
-        let others = self.processes.iter().filter(|(pid, _)| **pid != self.first);
+        let is_starter =
+            |process: &Process| process.parent == self.first && process.node != OUTSIDE;
+        let others =
+            self.processes.iter().filter(|(pid, one)| **pid != self.first && !is_starter(one));
         let processes = Vec::from_iter(others.map(|(pid, process)| StillProcess {
             id: pid.as_raw(),
             node: process.node.checked_sub(1),
@@ -72,7 +76,9 @@ impl Machine {
             // A thread that has been killed needs nothing more.
             let _ = release(&mut one.tracee);
         }
-        outside::tell(&Event::Halted(Standstill { thread, processes }));
+        let logs = self.observer.logs.iter();
+        let uncopied = logs.filter_map(|log| Some((log.name.clone(), log.uncopied()?))).collect();
+        outside::tell(&Event::Halted(Standstill { thread, uncopied, processes }));
         loop {
             std::thread::park();
         }

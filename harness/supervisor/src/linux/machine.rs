@@ -14,7 +14,7 @@ use super::clocks::{self, BOOT_TIMES, ClockPage, Clocks, Time, UPTIMES};
 use super::descriptors::{Descriptor, errno};
 use super::disk::Disk;
 use super::network::Network;
-use super::observing::Observer;
+use super::observer::Observer;
 use super::places::HostFiles;
 use super::procfs::{self, FileId};
 use super::raw;

@@ -17,6 +17,7 @@ mod loopback;
 mod machine;
 mod namespaces;
 mod network;
+mod observer;
 mod observing;
 mod outside;
 mod places;

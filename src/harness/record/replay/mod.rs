@@ -58,23 +58,15 @@ struct ReplayReport {
 }
 
 impl ReplayReport {
-    /// Adds the page of a run, and its finding if the run is kept.
+    /// Adds the finding of the run that is kept, and writes its page.
     fn describe(&mut self, examiner: &Examiner<'_>, run: &mut Examined) -> Result<(), Failure> {
-        let Some(out) = &self.out else {
-            self.page = examiner.page_of_run(run)?;
-            // The temporary files are gone when somebody reads the page.
-            let replay = examiner.replay_command(Path::new(&self.directory), &run.recipe);
-            let is_same = self.same;
-            self.page.run.iter_mut().for_each(|view| view.replay = is_same.then(|| replay.clone()));
-            return Ok(());
-        };
         if let Some(symptom) = self.runs.findings.first() {
             let finding = examiner.keep_finding(run, symptom, None)?;
             (self.page, self.finding) = (finding.shown.clone(), Some(finding));
             return Ok(());
         }
         self.page = Page { outcome: Some(self.outcome().view()), ..examiner.page_of_run(run)? };
-        write_page(&out.join(PAGE), &self.page)
+        write_page(&run.directory.join(PAGE), &self.page)
     }
 }
 
@@ -116,7 +108,7 @@ pub(crate) fn run(context: &Context, args: &ReplayArgs) -> Result<Exit, Failure>
     interrupt::end_judging_on_ctrl_c(&examiner.attention)?;
     let exit = match until {
         Some(_) => until::run(&examiner, args, (&saved, &recipe), (place, kept.is_some())),
-        None => replay(&examiner, args, &saved, &recipe),
+        None => replay(&examiner, args, (&saved, &recipe), !changes.is_empty()),
     };
     drop(examiner);
     if is_new {
@@ -134,6 +126,8 @@ fn check_options(args: &ReplayArgs) -> Result<(), Failure> {
     } else if [export, transcript, &args.save].iter().any(|one| one.is_some()) {
         let message = "--save, --export and --transcript are not for a recording";
         (message.to_owned(), "`--out NEW` keeps the new run")
+    } else if args.reports.report.is_some() && args.recording.out.is_none() {
+        ("the page of a replay needs its files".to_owned(), "`--out NEW` keeps them, with the page")
     } else if !command.is_empty() && args.recording.gdb.is_none() {
         let message = "for a recording, the arguments after `--` are those of --gdb";
         (message.to_owned(), "--node-command and --procfile change the commands of the nodes")
@@ -167,13 +161,17 @@ fn finding_of(
 fn replay(
     examiner: &Examiner<'_>,
     args: &ReplayArgs,
-    saved: &SeededRun,
-    recipe: &Recipe,
+    (saved, recipe): (&SeededRun, &Recipe),
+    has_changes: bool,
 ) -> Result<Exit, Failure> {
     let mut teller = Teller::new(args.output.format, &args.reports, &[])?;
     let out = args.recording.out.as_deref();
     let again = run_again(examiner, saved, recipe, out)?;
-    let comparison = saved.compared(&again.seeded, [&args.file, &again.directory]);
+    let mut comparison = saved.compared(&again.seeded, [&args.file, &again.directory]);
+    if has_changes {
+        // Another command reads other files, which is no sign of a repair.
+        comparison.changed_inputs = saved.changed_inputs();
+    }
     let (same, operations) = (comparison.is_same(), again.operations());
     let wanted = match same {
         true => saved.finding.clone(),
@@ -184,7 +182,13 @@ fn replay(
     if !same && runs.lacks_finding(out.is_some()) {
         runs.add_other_seeds(examiner, recipe, &mut best, out.is_some())?;
         if !has_other_server(examiner.context, &comparison) {
-            runs.undecided.get_or_insert("no file of the server has changed".to_owned());
+            let why = match has_changes {
+                true => {
+                    "the finding is gone, but another command can merely hide it from these faults; search again"
+                }
+                false => "no file of the server has changed",
+            };
+            runs.undecided.get_or_insert(why.to_owned());
         }
     }
     examiner.runner.finish();
@@ -202,8 +206,6 @@ fn replay(
     if let Some(out) = out {
         move_files(&mut best, &args.file, out)?;
         report.out = Some(out.to_owned());
-    }
-    if out.is_some() || args.reports.report.is_some() {
         teller.wrote(Some(report.describe(examiner, &mut best)));
     }
     Ok(teller.tell(&report))
@@ -259,6 +261,7 @@ fn run_again(
                 failure.hint = failure.hint.map(|hint| hint.replace(&*old, &new));
             }
             match &saved.changed_inputs()[..] {
+                [] if out.is_none() => failure.hint("`--out NEW` keeps the logs of the replay"),
                 [] => failure,
                 changed => failure.hint(changes(changed)),
             }

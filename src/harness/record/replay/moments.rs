@@ -4,7 +4,7 @@ use std::path::Path;
 
 use recorder::seeded::{Halt, Recipe, SDK_OUTPUT, SdkLine, Timeline};
 
-use crate::harness::record::run_view::CRASH;
+use crate::harness::record::node_symptoms::CRASH;
 use crate::harness::record::symptoms::{Symptom, lines, time_of};
 use crate::shared::output::formatting::counted;
 use crate::shared::runtime::error::{Failure, Kind};
@@ -49,14 +49,10 @@ impl Moments<'_> {
 
     /// Returns the moment at which a symptom shows, while its process still lives.
     pub(super) fn of_symptom(&self, symptom: &Symptom) -> Result<Moment, Failure> {
-        let shown = symptom.at.map(u64::cast_signed);
-        let crash = self.timeline.crashes.iter().position(|(_, at)| Some((*at).max(0)) == shown);
-        let moment = match (&symptom.place, crash.filter(|_| symptom.is_named(recorder::ABORT))) {
+        let moment = match (&symptom.place, symptom.at) {
             (Some((file, line)), _) => self.place(file, *line),
-            (None, Some(crash)) => self.place(CRASH, crash + 1),
-            (None, None) => {
-                shown.ok_or("has no single moment".to_owned()).and_then(|at| self.time(at))
-            }
+            (None, Some(at)) => self.time(at.cast_signed()),
+            (None, None) => Err("has no single moment".to_owned()),
         };
         moment.map_err(|why| {
             let failure = Failure::new(Kind::Usage, format!("the finding {} {why}", symptom.name));

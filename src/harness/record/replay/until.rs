@@ -156,7 +156,13 @@ fn node_named(name: &str, recipe: &Recipe) -> Result<Option<usize>, Failure> {
     }
 }
 
-/// Of the processes of a node, takes the one that has caused the stop, or else the busiest.
+/// Returns the process that has caused the stop, or else the busiest of a node.
+fn most_telling<'a>(
+    processes: impl Iterator<Item = &'a StoppedProcess>,
+) -> Option<&'a StoppedProcess> {
+    processes.max_by_key(|process| (process.is_cause, process.node.is_some(), process.used_ns))
+}
+
 fn process_named<'a>(
     name: &str,
     cluster: &'a StoppedCluster,
@@ -167,7 +173,7 @@ fn process_named<'a>(
         Some(_) => process.node == node,
         None => name.parse() == Ok(process.id),
     });
-    meant.max_by_key(|process| (process.is_cause, process.used_ns)).ok_or_else(|| {
+    most_telling(meant).ok_or_else(|| {
         let failure = Failure::new(Kind::Usage, format!("{name} does not run at that moment"));
         failure.hint("without --gdb and --core, the report lists the processes that do")
     })
@@ -210,10 +216,8 @@ impl StopReport {
                 &Vec::from_iter(self.cores.iter().map(open)),
             );
         }
-        let cause = self.processes.iter().find(|process| process.is_cause);
-        let name = cause.map_or(Plan::node_name(0), |process| {
-            process.node.map_or(process.id.to_string(), Plan::node_name)
-        });
+        let Some(process) = most_telling(self.processes.iter()) else { return String::new() };
+        let name = process.node.map_or(process.id.to_string(), Plan::node_name);
         let command = format!("{replay} --until {} --gdb {name}", shell_word(until));
         next_steps::commands("To look inside a process", &[command])
     }

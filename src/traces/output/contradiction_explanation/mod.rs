@@ -428,16 +428,16 @@ mod tests {
         let over = sentences_about(&[("partition", r#""n2""#, 1), ("heal", "null", 4)]);
         assert_eq!(
             over,
-            ["C came from n2, which had been separated from other nodes from 1.0 to 4.0 s."]
+            ["C came from n2, which had been separated from other nodes from 1.00 to 4.00 s."]
         );
         let moment = sentences_about(&[("kill", r#"["n2"]"#, 4)]);
         assert_eq!(
             moment,
-            ["C came from n2, which was down at 4.0 s; the end of this fault is not recorded."]
+            ["C came from n2, which was down at 4.00 s; the end of this fault is not recorded."]
         );
         let lasting =
             sentences_about(&[("start-pause", r#"["n1","n2"]"#, 4), ("stop-pause", "null", 6)]);
-        assert_eq!(lasting, ["C came from n2, which was paused from 4.0 to 6.0 s."]);
+        assert_eq!(lasting, ["C came from n2, which was paused from 4.00 to 6.00 s."]);
         for unrelated in [
             [("partition", r#""n2""#, 0), ("heal", "null", 1)],
             [("partition", r#""n1""#, 1), ("heal", "null", 4)],
