@@ -291,3 +291,16 @@ fn a_kept_replay_tries_further_seeds_until_the_same_finding_is_back() {
     assert_eq!(workshop.text_of("kept/n1/log"), "always\nrare\n");
     assert_eq!(workshop.replay("kept").1["same"], true);
 }
+
+#[test]
+#[ignore = "starts live servers"]
+fn the_page_of_a_finding_has_the_steps_of_its_protocol() {
+    let workshop = Workshop::empty();
+    let options = "--search --protocol raft --runs 1 --nodes 1 --seconds 1 --clients 1 --rate 10 --faults none";
+    let (code, report) =
+        result(workshop.quorate(&format!("record etcd {options} --alarm elected --out out")));
+    assert_eq!(code, 1, "{report}");
+    let page = workshop.page_of("out/alarm-elected/report.html");
+    assert!(page["trace"]["steps"].as_array().is_some_and(|steps| !steps.is_empty()));
+    assert!(page["run"]["facts"][0][1].as_str().unwrap().starts_with("etcd 3."));
+}

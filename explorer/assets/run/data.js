@@ -37,6 +37,8 @@ export class RunData {
     this.lacksOperations = Boolean(history) && this.shift === null;
     this.omittedOperations = history?.data.omitted ?? 0;
     this.evidence = this.shift === null ? [] : this.evidenceOf(history);
+    // Says by the letters of the evidence how a guarantee is broken.
+    this.argument = history?.finding?.sentence ?? null;
     this.events = data.events.map((event) => ({ ...event, ...momentAt(event.from), ...event.until && { until: event.until } }));
     this.lines = data.lines.map((line) => ({ ...line, until: `${data.logs[line.log][0]}:${line.number}` }));
     this.entries = [...this.lines, ...this.events, ...this.endsOfFaults(), ...this.evidence].sort((one, other) => one.at - other.at);

@@ -94,6 +94,7 @@ function RunVerdict({ run, result: { outcome, partsSwitch }, select }) {
   return html`<${VerdictHead} outcome=${outcome} own=${own}>
     ${cause && html`<p class="run-cause">${cause}</p>`}
     ${what && evidence.length > 0 && html`<ul class="run-evidence" aria-label="The operations that show it">${evidence}</ul>`}
+    ${what && evidence.length > 0 && run.argument && html`<p class="statement">${label(run.argument, 2000)}</p>`}
     ${partsSwitch && html`<div class="forms">${partsSwitch}</div>`}
   <//>`;
 }

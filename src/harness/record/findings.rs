@@ -72,7 +72,8 @@ impl Examiner<'_> {
 
     /// Also returns what `validate` says. A node can abort before there is any history.
     fn page_of_history(&self, run: &Examined) -> Result<(Page, Option<Checked>), Failure> {
-        let plan = self.plan(&run.directory, &run.recipe)?;
+        let mut plan = self.plan(&run.directory, &run.recipe)?;
+        plan.iter_mut().for_each(|plan| plan.has_page = true);
         let validation =
             plan.as_ref().and_then(|plan| self.runner.without_bar(|| validate(plan)).ok());
         let Some((plan, validation)) = plan.zip(validation) else { return Ok(Default::default()) };

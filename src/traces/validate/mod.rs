@@ -136,7 +136,7 @@ fn add_history(
 ) -> Result<Option<Failure>, Failure> {
     let began = Instant::now();
     // Frees the memory of the history before, unless it may be the only one, which the page shows.
-    if all.histories.len() > 1 || plan.args.reports.report.is_none() {
+    if all.histories.len() > 1 || !plan.has_page {
         all.last = None;
     }
     let read = match plan.stops_reading(began) {

@@ -73,6 +73,8 @@ pub(crate) struct Plan {
     pub(super) memory_limit: Option<u64>,
     pub(super) explain_time: Option<Duration>,
     pub(crate) format: Format,
+    /// Whether the result will be written as a page.
+    pub(crate) has_page: bool,
     /// Whether the explorer will show the result.
     pub(crate) is_served: bool,
     /// Whether Ctrl-C has ended the recording that this command has made.
@@ -112,6 +114,7 @@ impl Plan {
             memory_limit: memory::limit(args.memory.limit),
             explain_time: args.explain_time,
             format: Format::Human,
+            has_page: args.reports.report.is_some(),
             is_served: false,
             was_interrupted: false,
         })

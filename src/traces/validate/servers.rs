@@ -18,7 +18,7 @@ pub(super) fn check(plan: &Plan, (protocol, found): Logs, all: &mut Validation) 
     let options = diagnosis::Options {
         stop: &stop,
         versions: joined.iter().flat_map(Joined::versions).collect(),
-        wants_excerpt: plan.is_served || plan.args.reports.report.is_some(),
+        wants_excerpt: plan.is_served || plan.has_page,
         is_complete: plan.args.complete,
         has_virtual_times: all.last.iter().any(|one| one.files.logs_clock() == Some(0.0)),
     };
