@@ -215,7 +215,7 @@ fn a_search_finds_keys_clients_nodes_and_times() {
             browser.until("document.querySelectorAll('g.bar.core').length === 3").await;
             let reason = browser.text(".core-panel").await;
             assert!(
-                reason.contains("C came from n2, which had been paused from 8.4 to 10.6 s."),
+                reason.contains("C came from n2, which had been paused from 8.41 to 10.60 s."),
                 "{reason}"
             );
             search(browser, ".history-bar input", "n2").await;
