@@ -95,13 +95,14 @@ fn going_back_shows_the_earlier_upload() {
 /// JavaScript that opens a game of Raft in which a leader has sent 170 rounds of heartbeats.
 const LONG_GAME: &str = "(async () => {
     const { post } = await import('/common/api.js');
-    const { linkOfGame } = await import('/play/game.js');
+    const { codeOfGame, linkOfPlay } = await import('/play/address.js');
     const actions = ({ trace }) => trace.steps.map((step) => step.action);
     const elected = await post('/play', { protocol: 'raft', path: [] });
     const heartbeat = elected.positions.at(-1).moves.find((move) => move.detail === 'Heartbeat');
     const start = actions(elected);
     const round = actions(await post('/play', { protocol: 'raft', path: [...start, heartbeat] })).slice(start.length);
-    location.hash = await linkOfGame('raft', { set: {}, cut: [], path: start.concat(...Array(170).fill(round)) });
+    const game = await codeOfGame({ set: {}, cut: [], path: start.concat(...Array(170).fill(round)) });
+    location.hash = linkOfPlay('raft', { game });
 })()";
 
 #[test]

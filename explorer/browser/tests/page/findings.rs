@@ -83,10 +83,18 @@ async fn assert_has_all_of_the_terminal(browser: &Browser, finding: &Value) {
 
 async fn assert_logs_follow_the_moment(browser: &Browser, folder: &Path) {
     assert!(command(browser).await.contains("--until history.jsonl:"));
-    browser.click(".run-chart .run-fault").await;
-    browser
-        .until("document.querySelector('.run-entries [aria-current]').matches('.is-fault')")
-        .await;
+    let opening = browser.text(".run-moment h2").await;
+    browser.click(".run-chart svg").await;
+    browser.next_frame().await;
+    let chosen = browser.text(".run-moment h2").await;
+    let seconds =
+        |text: &str| text.trim_matches(['A', 't', ' ', 's']).parse::<f64>().expect("a time");
+    let around = texts(browser, "[aria-current] .run-time, [aria-current] + li .run-time").await;
+    // The list rounds its times to milliseconds.
+    let between = seconds(&around[0]) - 0.001..seconds(&around[1]) + 0.001;
+    assert!(chosen != opening && between.contains(&seconds(&chosen)), "{chosen}: {around:?}");
+    browser.click(".run-entries .is-fault").await;
+    browser.next_frame().await;
     assert!(browser.text(".run-moment ul").await.contains("kill n1 for"));
 
     browser.click(".run-filter input[type=search]").await;

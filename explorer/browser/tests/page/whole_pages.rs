@@ -165,7 +165,8 @@ fn the_logs_in_the_picture_have_what_the_text_says_of_them() {
         let text = browser.text(".verdict").await;
         assert!(text.contains("answered by n3 at revision 36 (index 46); revision 51 (index 66)"));
         assert_eq!(texts(browser, ".logs tbody th").await, ["n2", "n1", "n3"]);
-        let commits = texts(browser, ".logs tbody .of-commit").await;
+        assert_eq!(texts(browser, ".logs thead th:nth-child(5)").await, ["commit"]);
+        let commits = texts(browser, ".logs tbody td:nth-child(5)").await;
         let commit = |row: usize| commits[row].parse::<u32>().expect("a number");
         assert!(commit(1) == 66 && (46..66).contains(&commit(2)), "{commits:?}");
     });
