@@ -219,15 +219,26 @@ fn gdb_finds_a_node_at_its_line_or_its_crash_and_writes_its_core() {
 
 #[test]
 #[ignore = "starts live servers"]
-fn another_command_that_hides_a_finding_is_no_repair() {
+fn only_a_plain_replay_of_a_changed_server_passes() {
     let workshop = Workshop::new();
-    let options = "--deterministic --nodes 1 --seconds 1 --rate 5 --clients 1 --faults none --validate --alarm bad";
-    assert_eq!(workshop.record(options, "/bin/echo bad; exec ./kv ok").0, 1);
-    let mut replay = workshop.quorate("replay out --trust");
-    replay.args(["--node-command", "exec ./kv ok"]);
-    let (code, report) = result(replay);
-    assert_eq!((code, &report["runs"]), (3, &json!(33)), "{report}");
+    workshop.write_program("node", "#!/bin/sh\n/bin/echo bad; exec ./kv ok\n");
+    let options = "--deterministic --nodes 1 --seconds 1 --rate 40 --clients 1 --faults none --validate --alarm bad";
+    assert_eq!(workshop.record(options, "./node").0, 1);
+    let assert_is_hidden = |options: &[&str]| {
+        let mut replay = workshop.quorate("replay out --trust");
+        replay.args(options);
+        let (code, report) = result(replay);
+        assert_eq!((code, &report["runs"]), (3, &json!(33)), "{report}");
+        assert!(report["undecided"].to_string().contains("can merely hide it"), "{report}");
+        report
+    };
+    let report = assert_is_hidden(&["--node-command", "exec ./kv ok"]);
     assert_eq!(report["comparison"]["changed_inputs"], json!([]));
+
+    workshop.write_program("node", "#!/bin/sh\nexec ./kv ok\n");
+    assert_is_hidden(&["--var", "VERBOSE=1"]);
+    assert_is_hidden(&["--out", "louder"]);
+    assert_eq!(workshop.replay("out").0, 0);
 }
 
 #[test]

@@ -181,15 +181,15 @@ fn replay(
     // Without --out, any finding answers the question whether the server is repaired.
     if !same && runs.lacks_finding(out.is_some()) {
         runs.add_other_seeds(examiner, recipe, &mut best, out.is_some())?;
-        if !has_other_server(examiner.context, &comparison) {
-            let why = match has_changes {
-                true => {
-                    "the finding is gone, but another command can merely hide it from these faults; search again"
-                }
-                false => "no file of the server has changed",
-            };
-            runs.undecided.get_or_insert(why.to_owned());
-        }
+        let why = if has_changes || out.is_some() {
+            Some(
+                "the finding is gone, but more logging or another command can merely hide it; only a plain replay tests a repair",
+            )
+        } else {
+            (!has_other_server(examiner.context, &comparison))
+                .then_some("no file of the server has changed")
+        };
+        runs.undecided = runs.undecided.take().or(why.map(str::to_owned));
     }
     examiner.runner.finish();
 
