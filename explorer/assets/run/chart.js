@@ -1,7 +1,8 @@
 // The chart of a run: a lane for each node and each client, on one axis.
 
 import { html, classes, useMemo, useRef, useSize, useState } from '../common/preact-helpers.js';
-import { firstReached, momentAt } from './data.js';
+import { firstIn } from '../history/data.js';
+import { momentAt } from './data.js';
 
 // Sizes in pixels: the column of names, the margin at the right, the axis, and the kinds of rows.
 const RUN_SIZES = { names: 64, margin: 14, axis: 22, events: 26, ticks: 14, operations: 20 };
@@ -104,7 +105,7 @@ function RunRow({ row, scale }) {
 
 // Draws at most one tick in each pixel.
 function ticksPath(times, scale, top, length) {
-  const after = (time) => firstReached(times.length, (index) => times[index] >= time);
+  const after = (time) => firstIn(times, (at) => at >= time);
   let path = '';
   for (let index = after(scale.from); times[index] <= scale.to;) {
     const x = scale.x(times[index]);
@@ -142,7 +143,7 @@ function RunOperations({ operations, scale, middle }) {
 function nearestMoment(row, x, scale) {
   const time = scale.time(x);
   const ofTicks = ({ times, moments }) => {
-    const next = firstReached(times.length, (index) => times[index] >= time);
+    const next = firstIn(times, (at) => at >= time);
     return [next - 1, next].filter((index) => index in times).map((index) => moments?.[index] ?? momentAt(times[index]));
   };
   const distance = (one) => Math.max((one.from ?? one.at) - time, time - (one.to ?? one.at), 0);

@@ -1,19 +1,10 @@
 // A run of a cluster, prepared for its page: rows for the chart, entries for the logs, and the moments between them.
 // A moment has a time `at`, and the value `until` that names it in the URL and for `replay --until`.
 
+import { firstIn } from '../history/data.js';
+
 // The links of five nodes. A row for each of more would make the chart too high.
 const MOST_LINK_ROWS = 20;
-
-/** Returns the first index from 0 to `length` for which `isReached` holds. It must hold for all later ones, too. */
-export function firstReached(length, isReached) {
-  let [low, high] = [0, length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (isReached(middle)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
-}
 
 /** Returns the moment that is only a time. */
 export function momentAt(time) {
@@ -103,7 +94,7 @@ export class RunData {
   happenings(moment) {
     const { at } = moment;
     const { lanes, syncs, traffic } = this.data;
-    const hasIt = ({ times }) => times[firstReached(times.length, (index) => times[index] >= at)] === at;
+    const hasIt = ({ times }) => times[firstIn(times, (time) => time >= at)] === at;
     const own = moment.number === undefined ? [] : [`${moment.until}  ${moment.text}`];
     return [
       ...own,

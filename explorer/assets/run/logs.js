@@ -3,7 +3,7 @@
 import { html, classes, useLayoutEffect, useMemo, useRef, useState } from '../common/preact-helpers.js';
 import { icon } from '../common/icons.js';
 import { count, plural } from '../common/text.js';
-import { firstReached } from './data.js';
+import { firstIn } from '../history/data.js';
 
 // Entries on each side of the selected one that are in the document, and that a button adds. More would slow each step.
 const ENTRIES_AT_ONCE = 150;
@@ -17,7 +17,7 @@ export function filteredEntries(run, { find, hidden }) {
 /** Returns the index of a moment among some entries, or else that of the last one before it, which may be -1. */
 export function entryAt(entries, moment) {
   const own = entries.indexOf(moment);
-  return own >= 0 ? own : firstReached(entries.length, (index) => entries[index].at > moment.at) - 1;
+  return own >= 0 ? own : firstIn(entries, ({ at }) => at > moment.at) - 1;
 }
 
 /** Lists the `entries` around a moment. `change` is called with a part of the `filter`, and `select` with an entry. */
