@@ -1,6 +1,6 @@
 // The entry point: shows the content of a report, or the page that the URL names.
 
-import { html, preference, render, useEffect, useState } from './common/preact-helpers.js';
+import { html, preference, render, useEffect, useRef, useState } from './common/preact-helpers.js';
 import { get, getBytes, post } from './common/api.js';
 import { TopBar, placeOf } from './common/dialogs.js';
 import { GraphPage } from './graph/page.js';
@@ -27,8 +27,8 @@ function loadKept([, , handle]) {
 }
 
 // Lets the server keep `content`, and returns the URL fragment that names it.
-async function keptAt(page, content) {
-  return `#/${page}/file/${(await post('/kept', content)).handle}`;
+async function keptAt(page, content, signal) {
+  return `#/${page}/file/${(await post('/kept', content, signal)).handle}`;
 }
 
 async function loadTrace(parts, form, original) {
@@ -117,15 +117,15 @@ async function loadView(route, page) {
   return { ...page, ...view };
 }
 
-async function openTrace(trace) {
+async function openTrace(trace, signal) {
   const whole = new Trace(trace);
   const row = whole.violation ?? 0;
-  if (whole.observed) await openResult({ kind: 'trace', trace });
-  else location.hash = fitsAddress(whole) ? await linkOf(whole, row) : `${await keptAt('path', linkContent(whole))}?at=${row}`;
+  if (whole.observed) await openResult({ kind: 'trace', trace }, signal);
+  else location.hash = fitsAddress(whole) ? await linkOf(whole, row) : `${await keptAt('path', linkContent(whole), signal)}?at=${row}`;
 }
 
-async function openResult(content) {
-  location.hash = await keptAt(content.kind, content);
+async function openResult(content, signal) {
+  location.hash = await keptAt(content.kind, content, signal);
 }
 
 // Returns the part of the URL that names what is shown, without the parameters of the view.
@@ -133,31 +133,38 @@ function subjectOfAddress() {
   return readRoute(location.hash).parts.join('/');
 }
 
+// Says whether the page that is shown is about to be replaced by that of a new URL.
+function setBusy(isBusy) {
+  document.getElementById('app').ariaBusy = String(isBusy);
+}
+
 /** Loads and shows the page that the URL names. Each new URL starts the page anew, so that no state outlives it. */
 function App() {
   const [state, setState] = useState({ page: null, error: null, key: null });
+  const latest = useRef(0);
   useEffect(() => {
-    let latest = 0;
     let result = null;
     const load = async () => {
-      latest += 1;
-      const key = latest;
+      latest.current += 1;
+      const key = latest.current;
       const route = readRoute(location.hash);
+      setBusy(true);
       try {
         const page = await (result?.subject === subjectOfAddress() ? loadView(route, result.page) : loadPage(route));
-        if (key !== latest) return;
+        if (key !== latest.current) return;
         const { address, ...shown } = page;
         if (address) history.replaceState(null, '', address);
         result = page.kind === 'result' ? { subject: subjectOfAddress(), page: shown } : null;
         setState({ page: shown, error: null, key });
       } catch (error) {
-        if (key === latest) setState({ page: null, error, key });
+        if (key === latest.current) setState({ page: null, error, key });
       }
     };
     load();
     return onNewAddress(load);
   }, []);
   const { page, error, key } = state;
+  useEffect(() => { if (key === latest.current) setBusy(false); }, [key]);
   // The page of a trace sets the title itself, because it depends on the selected tab.
   useEffect(() => { if (!page?.tabs || page.content.history) document.title = titleOf(page); }, [page]);
   if (error) return html`<${Problem} error=${error} />`;

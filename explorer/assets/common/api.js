@@ -26,8 +26,8 @@ async function failure(response) {
   }
 }
 
-async function request(method, path, body) {
-  const options = { method, headers: {} };
+async function request(method, path, body, signal) {
+  const options = { method, headers: {}, signal };
   if (body !== undefined) {
     options.headers['content-type'] = 'application/json';
     options.body = typeof body === 'string' || body instanceof Blob ? body : JSON.stringify(body);
@@ -60,9 +60,9 @@ export async function getBytes(path) {
   return (await request('GET', path)).arrayBuffer();
 }
 
-/** Sends a POST request and returns the JSON of the answer. */
-export async function post(path, body = {}) {
-  return (await request('POST', path, body)).json();
+/** Sends a POST request and returns the JSON of the answer. It fails once `signal` is aborted. */
+export async function post(path, body = {}, signal = null) {
+  return (await request('POST', path, body, signal)).json();
 }
 
 /** Sends a POST request. Returns the text of the answer, its type, and the file name that the server

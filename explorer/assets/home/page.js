@@ -1,15 +1,16 @@
 // The home page: the lessons, then the ways to start a check, to open a file and to measure, and below them the checks.
 
 import { html, ignoreDoubleClick, useEffect, useKeys, useRef, useState } from '../common/preact-helpers.js';
-import { ApiError, MOST_SENT, get, post } from '../common/api.js';
+import { get } from '../common/api.js';
 import { HelpDialog, Notice, TopBar, toggleTheme } from '../common/dialogs.js';
 import { Runs } from './checks-data.js';
 import { Learn } from './learn.js';
 import { Run } from './runs.js';
 import { Simulation, useSimulation } from './simulation.js';
+import { OpenFile, useUpload } from './upload.js';
 import { icon } from '../common/icons.js';
 import { scopeOptions } from '../common/scope-options.js';
-import { bytes, capital, fileNames, label, shorten } from '../common/text.js';
+import { capital, label } from '../common/text.js';
 
 /** The home page. `wanted` is the check that the command line asked for. `openTrace` and `openResult` show
  * the content of a file. */
@@ -23,6 +24,7 @@ export function HomePage({ wanted, openTrace, openResult }) {
   const [newest, setNewest] = useState(null);
   const say = (error) => setNotice({ kind: 'bad', text: error.message, hint: error.hint });
   const [simulation, simulate] = useSimulation(say);
+  const upload = useUpload(openTrace, openResult, say);
   useEffect(() => {
     get('/models').then(setModels).catch(say);
     get('/opened?brief=1').then(setFirst).catch(say);
@@ -37,9 +39,9 @@ export function HomePage({ wanted, openTrace, openResult }) {
   });
   const start = (request) => runs.start(request).then((run) => setNewest(run.id));
   const stop = (id) => runs.stop(id).catch(say);
-  const open = async (files) => {
-    setNotice({ kind: 'busy', text: `Reading and judging ${shorten(files.map((file) => file.name).join(', '), 80)}…` });
-    await openFiles(files, openTrace, openResult).catch(say);
+  const open = (files) => {
+    setNotice(null);
+    upload.open(files);
   };
   // The lessons make way only for a check that the command line has asked for.
   const lessons = models && html`<${Learn} protocols=${models.protocols} />`;
@@ -49,7 +51,7 @@ export function HomePage({ wanted, openTrace, openResult }) {
     <main class="home first">${!wanted && lessons}<div class="ways">
       <section class="start" aria-labelledby="start-title"><h1 id="start-title">Check a protocol</h1>
         ${models ? html`<${StartForm} models=${models} wanted=${wanted} start=${start} simulate=${simulate} say=${say} unsay=${() => setNotice(null)} />` : html`<p class="quiet">Loading…</p>`}</section>
-      <section aria-labelledby="open-title"><h2 id="open-title">Open a file</h2><${OpenFile} open=${open} first=${first} /></section>
+      <section aria-labelledby="open-title"><h2 id="open-title">Open a file</h2><${OpenFile} upload=${{ ...upload, open }} first=${first} /></section>
       ${models?.protocols.some((one) => one.experiments.length > 0) && html`<section aria-labelledby="to-measure-title"><h2 id="to-measure-title">Measure</h2>
         <div class="way to-measure"><a class="text-button" href="#/measure">${icon('target')} Measure a protocol</a><span class="quiet">how fast it is and what it costs, in many simulated runs</span></div></section>`}</div>
       <section class="runs" aria-labelledby="runs-title"><h2 id="runs-title">Checks</h2>
@@ -60,65 +62,6 @@ export function HomePage({ wanted, openTrace, openResult }) {
       ${wanted && lessons}
     </main>
     ${dialog === 'help' && html`<${HelpDialog} close=${() => setDialog(null)} />`}`;
-}
-
-// Opens a single file as a counterexample if it is one, and everything else as a recording.
-async function openFiles(files, openTrace, openResult) {
-  const [file] = files;
-  if (files.length === 1 && /\.json$/.test(file.name) && !(await looksLikeLines(file))) {
-    try {
-      return await openTrace(await post('/traces', await pathOnly(file)));
-    } catch (error) {
-      // The header of a history has a schema, too.
-      if (error.kind !== 'malformed') throw error;
-      return openResult(await uploaded(files).catch(() => Promise.reject(error)));
-    }
-  }
-  return openResult(await uploaded(files));
-}
-
-async function uploaded(files) {
-  const large = files.find(({ size }) => size > MOST_SENT);
-  if (large) {
-    throw new ApiError(0, { kind: 'too-much', message: `${shorten(large.name, 80)} has ${bytes(large.size)}, but a page can send at most ${bytes(MOST_SENT)}`, hint: 'The command line opens files of any size: quorate explore FILE' });
-  }
-  return post('/pages', new Blob([JSON.stringify(files.map(({ name, size }) => [name, size])), '\n', ...files]));
-}
-
-// The server executes a saved counterexample again and ignores its states, which are most of its size.
-// Large files are therefore sent without states.
-async function pathOnly(file) {
-  const text = await file.text();
-  if (text.length < MOST_SENT / 16) return text;
-  try {
-    const saved = JSON.parse(text);
-    return JSON.stringify({ ...saved, initial: null, steps: saved.steps.map(({ action }) => ({ action })) });
-  } catch {
-    // The text is no valid JSON, and is sent unchanged, because the server explains the error.
-    return text;
-  }
-}
-
-// Whether a file is a recorded history. The only other files that can be opened are counterexamples, which
-// are a single JSON object with a schema.
-async function looksLikeLines(file) {
-  const head = (await file.slice(0, 4096).text()).trimStart();
-  return !head.startsWith('{') || !head.includes('"schema"');
-}
-
-// Shows the way to open a file. `first` is the content that the command line has opened.
-function OpenFile({ open, first }) {
-  const input = useRef(null);
-  const onDrop = (event) => {
-    event.preventDefault();
-    if (event.dataTransfer.files[0]) open([...event.dataTransfer.files]);
-  };
-  return html`<div class="way open-file" onDragOver=${(event) => event.preventDefault()} onDrop=${onDrop}>
-    <input ref=${input} type="file" multiple class="sr" id="file" tabindex="-1" aria-label="A saved counterexample, a recorded history, or logs of servers" onChange=${(event) => event.target.files[0] && open([...event.target.files])} />
-    <button type="button" class="text-button" onClick=${() => input.current.click()}>${icon('file')} Choose a file</button>
-    <span class="quiet">or drop it here: a counterexample, a history, logs of servers, or all files of a recording</span>
-    ${first && ['trace', 'history'].includes(first.kind) && html`<p class="opened"><a class="link-button" href=${`#/${first.kind}`}>${icon('file')} ${first.kind === 'trace' ? `A trace of ${first.name}` : label(fileNames(first.history.file), 80)}</a> <span class="quiet">which quorate explore was started with</span></p>`}
-  </div>`;
 }
 
 function StartForm({ models, wanted, start, simulate, say, unsay }) {

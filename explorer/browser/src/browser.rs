@@ -21,7 +21,7 @@ pub type Failure = fantoccini::error::CmdError;
 const MOST_WAIT: Duration = Duration::from_secs(90);
 
 /// JavaScript function that cancels the next click unless it hits an element that a CSS selector finds.
-/// Afterwards, `endWatchingClick()` returns whether the click was cancelled.
+/// Afterwards, `endWatchingClick()` returns whether the click was cancelled, once the page has heard of a new URL.
 const WATCH_CLICK: &str = "(selector) => {
     let hasMissed = false;
     const watch = (event) => {
@@ -29,8 +29,14 @@ const WATCH_CLICK: &str = "(selector) => {
         if (hasMissed) { event.preventDefault(); event.stopImmediatePropagation(); }
     };
     addEventListener('click', watch, { capture: true, once: true });
-    window.endWatchingClick = () => { removeEventListener('click', watch, true); return hasMissed; };
+    window.endWatchingClick = () => {
+        removeEventListener('click', watch, true);
+        return new Promise((done) => setTimeout(done, 0, hasMissed));
+    };
 }";
+
+/// JavaScript expression: whether the page that is shown is that of the URL, and not the one that it will replace.
+const IS_SETTLED: &str = "document.querySelector('#app[aria-busy=true]') === null";
 
 /// A browser with one window.
 pub struct Browser {
@@ -196,7 +202,8 @@ impl Browser {
     }
 
     /// Waits for the element that a CSS selector finds, and clicks it. The driver clicks a position, so it
-    /// misses an element that moves at that moment. Such a click is cancelled and repeated.
+    /// misses an element that moves at that moment. Such a click is cancelled and repeated. If the click leads to
+    /// another URL, waits for its page, because the previous page may have the same elements.
     ///
     /// # Panics
     /// The element does not appear, another element covers it, or every click misses it.
@@ -209,7 +216,7 @@ impl Browser {
             self.js(&format!("({WATCH_CLICK})({})", json!(selector))).await;
             element.click().await.unwrap_or_else(|error| panic!("{selector}: {error}"));
             if self.js("window.endWatchingClick?.()").await != json!(true) {
-                return;
+                return self.until(IS_SETTLED).await;
             }
             assert!(began.elapsed() < MOST_WAIT, "{selector}: every click missed the element");
         }

@@ -3,6 +3,8 @@
 use quorate_browser::with_browser;
 use serde_json::json;
 
+use crate::play::{wait_for, with_explorer};
+
 #[test]
 fn a_click_reaches_a_button_that_moves_away_and_no_other_button() {
     with_browser(async |browser| {
@@ -20,5 +22,21 @@ fn a_click_reaches_a_button_that_moves_away_and_no_other_button() {
         browser.click("#wanted").await;
         assert_eq!(browser.text("button").await, "other", "the wanted button has moved");
         assert_eq!(browser.js("clicked").await, json!(["wanted"]));
+    });
+}
+
+#[test]
+fn a_click_on_a_link_waits_until_its_page_has_replaced_an_equal_one() {
+    with_explorer(async |browser, explorer| {
+        browser.goto(&explorer.page("")).await;
+        wait_for(browser, "#file").await;
+        let slow_down = "(original) => {
+            window.field = document.querySelector('#file');
+            const pause = () => new Promise((done) => setTimeout(done, 300));
+            window.fetch = (...all) => pause().then(() => original(...all));
+        }";
+        browser.js(&format!("({slow_down})(fetch)")).await;
+        browser.click("a.brand").await;
+        assert_eq!(browser.js("field.isConnected").await, false);
     });
 }

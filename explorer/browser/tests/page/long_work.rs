@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 use crate::game_address::choice;
 use crate::play::{wait_for, with_explorer};
 use crate::readability::assert_readable;
+use crate::views::{choose_files, generated};
 use crate::whole_lessons::{leave_by, unseen};
 use crate::{assert_no_errors, choose, count, texts};
 
@@ -124,5 +125,42 @@ fn a_search_can_be_stopped() {
         wait_for(browser, "[name=search]").await;
         assert_eq!(browser.text(".findings p").await, "The search was stopped.");
         assert!(began.elapsed() < limit);
+    });
+}
+
+/// JavaScript that holds back each upload until `release()`, and counts those that the page has given up.
+const HOLD_UPLOADS: &str = "((original) => {
+    const held = new Promise((done) => { window.release = done; });
+    window.abandoned = 0;
+    window.fetch = async (url, request) => {
+        if (!url.endsWith('/pages')) return original(url, request);
+        request.signal.addEventListener('abort', () => { abandoned += 1; });
+        return held.then(() => original(url, request));
+    };
+})(fetch)";
+
+#[test]
+fn an_upload_ends_with_stop_with_other_files_and_with_its_page() {
+    with_explorer(async |browser, explorer| {
+        let folder = tempfile::tempdir().expect("a folder");
+        let [early, late] = ["early.jsonl", "late.jsonl"]
+            .map(|name| generated(folder.path(), name, "--operations 50"));
+        browser.goto(&explorer.page("")).await;
+        browser.js(HOLD_UPLOADS).await;
+        choose_files(browser, &[&early]).await;
+        assert!(browser.text(".uploading").await.starts_with("Reading and judging early.jsonl"));
+        browser.click(".uploading [name=stop]").await;
+        browser.until("abandoned === 1 && document.querySelector('.uploading') === null").await;
+
+        choose_files(browser, &[&early]).await;
+        browser.click("a.brand").await;
+        browser.until("abandoned === 2").await;
+
+        choose_files(browser, &[&early]).await;
+        choose_files(browser, &[&late]).await;
+        browser.until("abandoned === 3").await;
+        assert_eq!(count(browser, ".notice").await, 0);
+        browser.js("release()").await;
+        assert!(browser.text(".verdict h1").await.contains("late.jsonl is linearizable"));
     });
 }

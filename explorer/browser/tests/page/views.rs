@@ -95,10 +95,15 @@ pub(crate) async fn judge(browser: &Browser, key: &str, verdict: &str) {
 /// Follows the link to the first page, and opens these files there.
 pub(crate) async fn upload(browser: &Browser, files: &[&str]) {
     browser.click("a.brand").await;
+    choose_files(browser, files).await;
+    wait_for(browser, ".verdict, .notice.bad").await;
+}
+
+/// Begins to open these files on the first page.
+pub(crate) async fn choose_files(browser: &Browser, files: &[&str]) {
     wait_for(browser, "#file").await;
     let input = browser.client().find(Locator::Css("#file")).await.expect("a field for files");
     input.send_keys(&files.join("\n")).await.expect("it takes the files");
-    wait_for(browser, ".verdict, .notice.bad").await;
 }
 
 /// Exports the page in a format, and moves the download with this ending into `folder`.
