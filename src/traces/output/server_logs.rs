@@ -39,7 +39,7 @@ pub(crate) struct ServerLogs {
     /// The command that starts this program.
     pub(crate) program: String,
     pub(crate) protocol: &'static str,
-    /// The files and directories that the user named.
+    /// The logs and directories that the user named.
     pub(crate) paths: Vec<PathBuf>,
     /// One report for each format; empty if reading was stopped.
     pub(crate) reports: Arc<[ClusterReport]>,

@@ -120,15 +120,14 @@ impl Plan {
         })
     }
 
-    /// Returns the paths as the user knows them.
-    pub(super) fn names(&self) -> Vec<PathBuf> {
-        let name = |path: &PathBuf| match path.strip_prefix(&self.hidden_folder) {
+    /// Returns a path as the user knows it.
+    pub(super) fn name(&self, path: &Path) -> PathBuf {
+        match path.strip_prefix(&self.hidden_folder) {
             _ if path == Path::new("-") => "standard input".into(),
-            _ if self.hidden_folder == Path::new("") => path.clone(),
+            _ if self.hidden_folder == Path::new("") => path.to_owned(),
             Ok(rest) if rest != Path::new("") => rest.to_owned(),
             _ => "the recording".into(),
-        };
-        self.paths.iter().map(name).collect()
+        }
     }
 
     /// Names the paths that have led to this history, in reading order. The others have logs or no operations.
@@ -136,7 +135,7 @@ impl Plan {
         let is_upload = self.hidden_folder != Path::new("");
         let title =
             |name: &PathBuf| if is_upload { name.display().to_string() } else { title(name) };
-        let names = self.names();
+        let names = Vec::from_iter(self.paths.iter().map(|path| self.name(path)));
         let rank = |path: &PathBuf| files.paths().position(|file| file.starts_with(path));
         let read =
             self.paths.iter().zip(&names).filter_map(|(path, name)| Some((rank(path)?, name)));

@@ -1,5 +1,6 @@
 //! Checks the logs of servers against a model, and ties a violation in the history to what the servers did.
 
+use std::path::Path;
 use std::sync::OnceLock;
 use std::time::Instant;
 
@@ -33,10 +34,13 @@ pub(super) fn check(plan: &Plan, (protocol, found): Logs, all: &mut Validation) 
             Vec::new()
         }
     };
+    let named = || found.iter().flat_map(conformance::Found::named);
+    let is_no_log = |path: &Path| named().any(|(file, is_log)| !is_log && file.path == path);
+    let logs = plan.paths.iter().filter(|path| !is_no_log(path));
     all.logs = Some(ServerLogs {
         program: plan.context.program(),
         protocol: protocol.name(),
-        paths: plan.names(),
+        paths: logs.map(|path| plan.name(path)).collect(),
         reports: reports.into(),
         joined,
         stopped: found.as_ref().err().or(stopped.get()).copied(),
