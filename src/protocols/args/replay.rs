@@ -4,6 +4,8 @@ use std::path::PathBuf;
 
 use clap::Args;
 
+#[cfg(feature = "record")]
+use crate::shared::args::parse_assignment;
 use crate::shared::args::{AdapterArgs, KitArg, OutputArg, ReportArgs, TimeArg};
 
 /// The arguments of `replay`.
@@ -65,12 +67,4 @@ pub(crate) struct RecordingArgs {
     /// Then let gdb write the core of these nodes or processes, separated by commas
     #[arg(long, value_name = "NODES", value_delimiter = ',', requires = "until")]
     pub(crate) core: Vec<String>,
-}
-
-#[cfg(feature = "record")]
-fn parse_assignment(text: &str) -> Result<(String, String), &'static str> {
-    match text.split_once('=') {
-        Some((name, value)) if !name.is_empty() => Ok((name.to_owned(), value.to_owned())),
-        _ => Err("expected NAME=VALUE"),
-    }
 }

@@ -121,13 +121,20 @@ impl Format {
     }
 }
 
-pub fn parse_bound(text: &str) -> Result<(String, String), String> {
+/// Splits `NAME=VALUE` at its first sign of equality.
+pub fn parse_assignment(text: &str) -> Result<(String, String), &'static str> {
     match text.split_once('=') {
-        Some((registry::UNBOUNDED_FAULTS, _)) => {
-            Err("only `check --unbounded-faults` sets this bound".to_owned())
-        }
         Some((name, value)) if !name.is_empty() => Ok((name.to_owned(), value.to_owned())),
-        _ => Err("expected a name and a value, as in `servers=3`".to_owned()),
+        _ => Err("expected NAME=VALUE"),
+    }
+}
+
+pub fn parse_bound(text: &str) -> Result<(String, String), &'static str> {
+    match parse_assignment(text) {
+        Ok((name, _)) if name == registry::UNBOUNDED_FAULTS => {
+            Err("only `check --unbounded-faults` sets this bound")
+        }
+        bound => bound.or(Err("expected a name and a value, as in `servers=3`")),
     }
 }
 
