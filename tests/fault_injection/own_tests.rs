@@ -341,7 +341,11 @@ fn wrong_procfiles_and_folders_of_tests_are_refused_with_their_causes() {
         "--procfile Procfile --test true --faults kill-after-ack",
         "cannot be used with --test",
     );
-    refused("--procfile Procfile --test API_TOKEN=abcdef", "seems to contain a secret");
+    refused("--procfile Procfile --test API_TOKEN=abcdef", "--test seems to contain a secret");
+    refused("--procfile Procfile --test true --model TOKEN=abcdef", "--model seems to contain");
+    let mut search = workshop.searcher("--procfile Procfile --env KEY --test ./test-abcdef");
+    search.env("KEY", "abcdef");
+    assert_ends(result(search), 2, "--test seems to contain a secret");
     workshop.script("tests/first_only", "true");
     refused("--procfile Procfile --test tests", "has no command whose name begins with");
     std::fs::write(workshop.path("tests/anytime_text"), "").unwrap();

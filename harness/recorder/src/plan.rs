@@ -221,7 +221,7 @@ impl Plan {
         self.fault_command
             .iter()
             .chain(&self.heal_command)
-            .chain(self.test.iter().flat_map(Test::commands))
+            .chain(self.test.iter().flat_map(|test| test.commands().chain(&test.model)))
             .for_each(|command| passwords.add_from_command(command));
         passwords
     }

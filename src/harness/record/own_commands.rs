@@ -1,6 +1,5 @@
 //! Checks and reads the options with the user's own nodes, client and tests.
 
-use formats::passwords::Passwords;
 use recorder::seeded::TestSuite;
 use recorder::{Plan, Procfile, Program, System};
 
@@ -63,16 +62,5 @@ pub(super) fn test_suite(args: &RecordArgs) -> Result<Option<TestSuite>, Failure
     suite.final_test.clone_from(&args.tests.final_test);
     suite.model.clone_from(&args.tests.model);
     suite.patience = args.timeout;
-    let has_secret = |command: &String| {
-        let mut passwords = Passwords::default();
-        passwords.add_from_command(command);
-        passwords.masked(command) != *command
-    };
-    if suite.commands().chain(&suite.model).any(has_secret) {
-        let message = "a test's command seems to contain a secret, and a search saves its commands";
-        let hint =
-            "put the secret into a variable, pass that with `--env NAME`, and write \"$NAME\"";
-        return Err(Failure::new(Kind::Usage, message).hint(hint));
-    }
     Ok(Some(suite))
 }

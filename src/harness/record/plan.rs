@@ -90,6 +90,7 @@ pub(super) fn space<'a>(
     ];
     let is_ready_made = args.demo.is_some() || args.bug.is_some();
     let mut space = SearchSpace::new(system, recipe, tests);
+    space.refuse_secrets()?;
     space.fixed.extend(
         choices.iter().filter(|(_, is_set)| *is_set || is_ready_made).map(|(choice, _)| choice),
     );

@@ -8,10 +8,10 @@ use super::liberties;
 use super::outside::SeededRun;
 use super::recipe::Recipe;
 use super::test_suite::TestSuite;
-use crate::own_test::AwaitsSetup;
+use crate::own_test::{AwaitsSetup, Test};
 use crate::streams;
 use crate::workload::{pick, stream};
-use crate::{Fault, Guarantees, ReadMode, Sessions, System, Target, Variation, Watcher};
+use crate::{Error, Fault, Guarantees, ReadMode, Sessions, System, Target, Variation, Watcher};
 
 /// One in so many runs lets a node fall far behind, which takes several times as long as another run.
 const BACKLOG_PERIOD: u64 = 32;
@@ -106,6 +106,19 @@ impl<'a> SearchSpace<'a> {
             tests,
             stretch: 1,
         }
+    }
+
+    /// Does [`Recipe::refuse_secrets`] for the commands of all tests that a run can draw.
+    ///
+    /// # Errors
+    /// One seems to contain a secret.
+    pub fn refuse_secrets(&self) -> Result<(), Error> {
+        let test = self.tests.as_ref().map(|tests| Test {
+            parallel: tests.commands().cloned().collect(),
+            model: tests.model.clone(),
+            ..Test::default()
+        });
+        Recipe { test, ..self.base.clone() }.refuse_secrets(self.system)
     }
 
     /// Returns the user's tests. With them, the first run has no faults, and no other can be drawn before its lesson.
