@@ -35,8 +35,6 @@ pub struct RunView {
     pub lines: Vec<LineView>,
     /// Number of lines that are left out before these, and after them.
     pub omitted_lines: (usize, usize),
-    /// What the clock of the history showed at the time 0, as decimal digits; `None` if that is not known.
-    pub history_zero: Option<String>,
 }
 
 /// Something that happened to nodes, or that they have reported.

@@ -104,8 +104,13 @@ fn a_run_with_a_test_stops_at_its_assertion_and_puts_its_history_on_the_clock() 
     let finding = &result(search).1["findings"][0];
     assert!((2.0e9..2.1e9).contains(&finding["at_ns"].as_f64().unwrap()), "{finding}");
     let folder = finding["directory"].as_str().unwrap();
-    let run = &workshop.page_of(&format!("{folder}/report.html"))["run"];
-    assert!(run["history_zero"].is_string() && run["facts"][0] == json!(["system", "kv"]), "{run}");
+    let page = workshop.page_of(&format!("{folder}/report.html"));
+    assert_eq!(page["run"]["facts"][0], json!(["system", "kv"]));
+    workshop.quorate(&format!("validate {folder} --report again.html")).output().unwrap();
+    for history in [&page["history"], &workshop.page_of("again.html")["history"]] {
+        assert_eq!(history["clock"]["base"], history["clock"]["run_zero"]);
+        assert_eq!(history["operations"][1]["return"], finding["at_ns"]);
+    }
 
     let (code, report) =
         result(workshop.quorate(&format!("replay {folder} --trust --until assertions.log:1")));
@@ -214,7 +219,9 @@ fn gdb_finds_a_node_at_its_line_or_its_crash_and_writes_its_core() {
     assert!(stack.contains("follow_null ()"), "{stack}");
 
     let (_, report) = result(workshop.quorate("replay out --trust --out kept"));
-    assert_eq!(workshop.page_of("kept/report.html")["run"]["place"], "crash:1", "{report}");
+    let page = workshop.page_of("kept/report.html");
+    assert_eq!(page["run"]["place"], "crash:1", "{report}");
+    assert_eq!(page["history"]["faults"][0]["from"], report["finding"]["at_ns"]);
 }
 
 #[test]

@@ -22,8 +22,9 @@ export class RunData {
   constructor(data, history) {
     this.data = data;
     this.hasTest = data.logs.some(([file]) => file === 'test/log');
+    const zero = this.hasTest ? history?.data.clock.run_zero : '0';
     // What to add to a time of the history; null if it has a clock of its own.
-    this.shift = history && data.history_zero !== null ? Number(BigInt(history.data.clock.base) - BigInt(data.history_zero)) : null;
+    this.shift = history && zero ? Number(BigInt(history.data.clock.base) - BigInt(zero)) : null;
     this.operations = this.shift === null ? [] : Array.from({ length: history.count }, (_, place) => this.operationOf(history, place));
     this.lacksOperations = Boolean(history) && this.shift === null;
     this.omittedOperations = history?.data.omitted ?? 0;

@@ -108,7 +108,11 @@ pub(super) fn page_of(
         operations: chosen.iter().map(operation).collect(),
         faults: faults(history, timeline),
         core: judged.core,
-        clock: ClockView { unit: timeline.unit(), base: timeline.base.to_string() },
+        clock: ClockView {
+            unit: timeline.unit(),
+            base: timeline.base.to_string(),
+            run_zero: history.run_zero.map(|zero| zero.to_string()),
+        },
         warnings: (words.warnings)(history),
         recorded: RecordedView {
             header: JsonLines(history).header(object),

@@ -110,7 +110,7 @@ pub use generate_schedule::Pace;
 pub use journal::{ABORT, CALLS, DIED_OF, FAULTS, HISTORY, Journal, STOP, WATCHES};
 pub use links::Links;
 pub use own::{Client, Contact, Procfile, Program, record_with};
-pub use own_test::{Test, TestFailure, TestResult, histories_of_test};
+pub use own_test::{Test, TestFailure, TestResult};
 pub use plan::{Object, Plan, ReadMode, Sessions, Variation, with_host_names};
 pub use progress::{Counts, FinalReads, Progress, Refusals};
 pub use recording_cost::{ClockCost, Cost, RecordCost, cost};

@@ -1,14 +1,9 @@
 //! A test of the user's own, which runs in place of the clients: its commands in one run, and what became of them.
 
-use std::path::Path;
-
 use serde::{Deserialize, Serialize};
 
 /// The folder of a run with the files of its test.
 pub(crate) const TEST: &str = "test";
-
-/// The folder of a run with the files that commands know as `QUORATE_HISTORY`. Each has its own, which it may overwrite.
-pub(crate) const HISTORIES: &str = "test/histories";
 
 /// The field of the line by which an SDK for assertions says that the system is ready.
 pub(crate) const SETUP_COMPLETE: &str = "antithesis_setup";
@@ -91,17 +86,6 @@ pub struct TestFailure {
     pub at_ns: u64,
     /// Its last lines of output.
     pub output: Vec<String>,
-}
-
-/// Returns the paths within the `directory` of a run of the parts of its test's history, in the order of their commands.
-#[must_use]
-pub fn histories_of_test(directory: &Path) -> Vec<String> {
-    let files = directory.join(HISTORIES).read_dir().into_iter().flatten().flatten();
-    let written = files.filter(|file| file.metadata().is_ok_and(|about| about.len() > 0));
-    let mut paths =
-        Vec::from_iter(written.map(|file| format!("{HISTORIES}/{}", file.file_name().display())));
-    paths.sort();
-    paths
 }
 
 /// Returns the log of the commands that one thread runs, within the directory of a run.

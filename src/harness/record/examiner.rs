@@ -5,7 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use linearize::Attention;
-use recorder::seeded::{Recipe, SeededRun, Timeline};
+use recorder::seeded::{Recipe, SeededRun};
 use recorder::{Progress, Recorded, TestResult};
 use tempfile::TempDir;
 
@@ -143,7 +143,7 @@ impl Examiner<'_> {
     }
 
     fn files_of_test(&self, directory: &Path, nodes: usize) -> Vec<PathBuf> {
-        let parts = recorder::histories_of_test(directory).into_iter();
+        let parts = formats::directory::histories_of_test(directory).into_iter();
         let logs = (0..nodes).map(|node| directory.join(recorder::Plan::node_name(node)));
         parts
             .map(|name| directory.join(name))
@@ -207,11 +207,9 @@ impl Examiner<'_> {
         let mut symptoms = symptoms::of_history(&outcome, &report, judged);
         if recipe.test.is_some() {
             // A test has chosen its own clock.
-            let timeline = if symptoms.is_empty() { None } else { Timeline::read(directory)? };
-            let in_run = |at: i64| Some(at - timeline.as_ref()?.zero_of_clock(at, at)?);
+            let zero = judged.and_then(|judged| judged.history().run_zero);
             for symptom in &mut symptoms {
-                let at = symptom.at.map(u64::cast_signed).and_then(in_run);
-                symptom.at = at.map(|at| at.max(0).cast_unsigned());
+                symptom.at = symptom.at.zip(zero).map(|(at, zero)| at.saturating_sub(zero));
             }
         }
         let mut checks = outcome.checks.iter();

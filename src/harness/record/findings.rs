@@ -51,7 +51,7 @@ impl Examiner<'_> {
             (finding.history, finding.validation) = (outcome, Some(report));
         }
         page.outcome = Some(finding.outcome().view());
-        page.run = self.files_of(run).view(Some(&finding), page.history.as_ref())?;
+        self.files_of(run).add_to(&mut page, Some(&finding))?;
         write_page(&finding.page, &page)?;
         finding.shown = page;
         Ok(finding)
@@ -60,7 +60,7 @@ impl Examiner<'_> {
     /// Returns the page of a run without an outcome, and without a word about any finding.
     pub(super) fn page_of_run(&self, run: &Examined) -> Result<Page, Failure> {
         let (mut page, _) = self.page_of_history(run)?;
-        page.run = self.files_of(run).view(None, page.history.as_ref())?;
+        self.files_of(run).add_to(&mut page, None)?;
         Ok(page)
     }
 

@@ -149,9 +149,9 @@ fn record(context: &Context, args: &RecordArgs, system: &dyn System) -> Result<E
     symptoms.retain(|symptom| !symptom.is_among(&args.findings.skipped()));
     symptoms::add_to(&mut outcome, &symptoms, nodes.not_checked());
     let page = || {
-        let page = validate::page(&judging, &validation, true);
-        let run = files.as_ref().map(|files| files.view(None, page.history.as_ref()));
-        Ok(explorer::Page { run: run.transpose()?.flatten(), ..page })
+        let mut page = validate::page(&judging, &validation, true);
+        files.iter().try_for_each(|files| files.add_to(&mut page, None))?;
+        Ok(page)
     };
     let validated = Validated { outcome, report: of_history, page: &page };
     Ok(teller.tell(&CheckedRecording { recording: &report, validated, symptoms: &symptoms }))

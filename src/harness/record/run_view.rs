@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use explorer::{HistoryPage, LineView, RunEvent, RunView, SyncsView, TrafficView};
+use explorer::{HistoryPage, LineView, Page, RunEvent, RunView, SyncsView, TrafficView};
 use recorder::seeded::{Recipe, SDK_OUTPUT, Timeline};
 use recorder::{ABORT, Plan, Program, System, TestFailure, with_host_names};
 
@@ -41,13 +41,11 @@ pub(super) fn clock_in_words(timeline: &Timeline) -> String {
 }
 
 impl RunFiles<'_> {
-    /// Returns `None` if the recording has no timeline.
-    pub(super) fn view(
-        &self,
-        finding: Option<&Finding>,
-        history: Option<&HistoryPage>,
-    ) -> Result<Option<RunView>, Failure> {
-        let Some(timeline) = Timeline::read(self.directory)? else { return Ok(None) };
+    /// Adds the view of the run to its page, if the recording has a timeline.
+    pub(super) fn add_to(&self, page: &mut Page, finding: Option<&Finding>) -> Result<(), Failure> {
+        let Some(timeline) = Timeline::read(self.directory)? else { return Ok(()) };
+        let nodes = Nodes::read(self.directory, RunMode::Deterministic);
+        page.history.iter_mut().for_each(|history| date_aborts(history, &nodes));
         let moment = finding.and_then(|finding| finding.at_ns).map(u64::cast_signed);
         let cited = finding.map_or(&[][..], |finding| &finding.logs);
         let (lines, omitted_lines) = self.lines(&timeline, moment, cited);
@@ -57,7 +55,7 @@ impl RunFiles<'_> {
         };
         let name = |node| with_host_names(&Plan::node_name(node), &self.recipe.hosts);
         let test = self.recipe.test.iter().map(|_| "test".to_owned());
-        Ok(Some(RunView {
+        page.run = Some(RunView {
             summary: finding.map(Finding::in_two_sentences).unwrap_or_default(),
             facts: self.facts(&timeline, finding),
             replay: self.replay.clone(),
@@ -65,12 +63,11 @@ impl RunFiles<'_> {
             moment,
             place: finding.and_then(|finding| finding.place.clone()),
             lanes: (0..self.recipe.processes()).map(name).chain(test).collect(),
-            events: self.events(&timeline),
+            events: self.events(&timeline, &nodes),
             resolution: timeline.resolution_ns,
             logs: self.recipe.logs().map(|log| (log.clone(), lane_of(&log))).collect(),
             lines,
             omitted_lines,
-            history_zero: history.and_then(|history| self.zero_of(history, &timeline)),
             traffic: Vec::from_iter(timeline.traffic.into_iter().map(|one| TrafficView {
                 from: one.from,
                 to: one.to,
@@ -82,7 +79,8 @@ impl RunFiles<'_> {
                 file: one.file,
                 times: one.at_ns,
             })),
-        }))
+        });
+        Ok(())
     }
 
     fn lane_of_test(&self) -> usize {
@@ -106,24 +104,12 @@ impl RunFiles<'_> {
         facts
     }
 
-    /// A test has chosen its own clock for its history.
-    fn zero_of(&self, history: &HistoryPage, timeline: &Timeline) -> Option<String> {
-        let base = history.clock.base.parse::<i64>().ok().filter(|_| history.clock.unit == "ns")?;
-        let calls = || history.operations.iter().map(|one| base.saturating_add_unsigned(one.call));
-        let zero = match self.recipe.test {
-            None => 0,
-            Some(_) => timeline.zero_of_clock(calls().min()?, calls().max()?)?,
-        };
-        Some(zero.to_string())
-    }
-
-    fn events(&self, timeline: &Timeline) -> Vec<RunEvent> {
-        let nodes = Nodes::read(self.directory, RunMode::Deterministic);
+    fn events(&self, timeline: &Timeline, nodes: &Nodes<'_>) -> Vec<RunEvent> {
         let event = |kind, lane, at, name: &str, text| {
             let (lanes, name) = (vec![lane], name.to_owned());
             RunEvent { kind, lanes, from: at, to: at, name, text, until: None }
         };
-        let mut all = Vec::from_iter(nodes.faults.iter().map(|fault| self.event_of(fault, &nodes)));
+        let mut all = Vec::from_iter(nodes.faults.iter().map(|fault| self.event_of(fault, nodes)));
         for (node, at) in &timeline.starts {
             all.push(event(
                 "start",
@@ -203,6 +189,17 @@ impl RunFiles<'_> {
         let omitted = (middle - before, all.len() - middle - after);
         (all.drain(middle - before..middle + after).collect(), omitted)
     }
+}
+
+/// Moves each abort in the view of a history from the time at which it was noticed to that of the end itself.
+fn date_aborts(history: &mut HistoryPage, nodes: &Nodes<'_>) {
+    let recorded = nodes.faults.iter().filter(|fault| fault.fault == ABORT);
+    let shown = history.faults.iter_mut().filter(|fault| fault.label.starts_with(ABORT));
+    for (shown, recorded) in shown.zip(recorded) {
+        shown.from = nodes.time_of_abort(recorded);
+        shown.to = Some(shown.from);
+    }
+    history.faults.sort_by_key(|fault| fault.from);
 }
 
 /// Returns how many of the first lines fit into some room, and the room that they take.

@@ -110,6 +110,7 @@ pub(super) fn read(plan: &Plan, files: &RecordingFiles) -> Result<Read, Failure>
             Some(failure) => Ok(Read::NotARecording(failure)),
             None => {
                 history.notices.extend(files.password_notice());
+                history.run_zero = files.run_zero(&history);
                 store.add_to(&mut history);
                 Ok(Read::Recorded(Box::new(history)))
             }

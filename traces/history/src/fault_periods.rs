@@ -155,15 +155,16 @@ fn grudge(detail: &str) -> Vec<(&str, Vec<&str>)> {
 
 impl History {
     /// Returns the time that counts as the beginning of the history, to which times in reports are relative.
-    /// It is 0 if the times count from the start of the test, and otherwise the earliest time of a call or a fault.
-    /// That is also used for positions of 2⁵² or more, so that the differences are small enough for the exact
-    /// numbers of JavaScript.
+    /// It is the [`History::run_zero`] if nothing precedes that, 0 if the times count from the start of the test, and
+    /// otherwise the earliest time of a call or a fault. That is also used for positions of 2⁵² or more, so that the
+    /// differences are small enough for the exact numbers of JavaScript.
     #[must_use]
     pub fn zero(&self) -> u64 {
         let calls = self.operations.iter().map(|operation| operation.call);
-        let times = calls.chain(self.faults.iter().map(|fault| fault.at));
+        let first = calls.chain(self.faults.iter().map(|fault| fault.at)).min();
         let latest = if self.clock == Clock::Order { 1 << 52 } else { LATEST_BEGINNING };
-        times.min().filter(|first| *first >= latest).unwrap_or(0)
+        let of_run = self.run_zero.filter(|zero| Some(*zero) <= first);
+        of_run.or(first.filter(|first| *first >= latest)).unwrap_or(0)
     }
 
     /// Returns all faults with their ends. The end is in the same line of the file, or in a line of its own

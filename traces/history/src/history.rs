@@ -53,6 +53,8 @@ pub struct History {
     pub workload: Option<String>,
     /// The time at which the workload ended and final reads began, if the header names it or a read is marked.
     pub workload_end: Option<u64>,
+    /// What the clock of this history showed at the time 0 of its run, if that run has another clock.
+    pub run_zero: Option<u64>,
     /// For the process and the call of a pending operation, the time at which its client gave up.
     pub given_up: FxHashMap<(u32, u64), u64>,
     /// For each position in the order of calls and returns, the field `time` of its line, if it has a valid one. Empty
@@ -151,6 +153,7 @@ impl History {
             notices: self.notices.clone(),
             why_inconclusive: self.why_inconclusive.clone(),
             has_no_clock: self.has_no_clock,
+            run_zero: self.run_zero,
             return_lines: return_lines.copied().collect(),
             items: items.copied().collect(),
             step_store: self.step_store.of_part(),

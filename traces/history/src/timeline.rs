@@ -23,7 +23,8 @@ impl Timeline {
     pub fn of(history: &History) -> Timeline {
         match rising(&history.line_times).filter(|_| history.clock == Clock::Order) {
             Some(times) => {
-                let base = if times[0] < LEAST_DATE { 0 } else { times[0] };
+                let own = if times[0] < LEAST_DATE { 0 } else { times[0] };
+                let base = history.run_zero.filter(|zero| *zero <= times[0]).unwrap_or(own);
                 Timeline { base, times, is_in_nanoseconds: true }
             }
             None => Timeline {

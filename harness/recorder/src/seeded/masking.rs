@@ -4,10 +4,11 @@
 use std::fs::File;
 use std::path::Path;
 
+use formats::directory::histories_of_test;
 use formats::passwords::Passwords;
 use serde_json::Value;
 
-use crate::{Error, histories_of_test};
+use crate::Error;
 
 /// Masks the histories that the test of a run has left, and saves them as plain text.
 pub(super) fn mask_histories(directory: &Path, passwords: &Passwords) -> Result<(), Error> {

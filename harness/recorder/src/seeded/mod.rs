@@ -25,5 +25,5 @@ pub use self::replay::{Difference, Replayed};
 pub use self::sdk_output::{SDK_OUTPUT, SdkLine};
 pub use self::stopping::{StoppedCluster, StoppedProcess};
 pub use self::test_suite::TestSuite;
-pub use self::timeline::{Syncs, TIMELINE, Timeline, Traffic};
+pub use self::timeline::{Syncs, Timeline, Traffic};
 pub use supervisor::{Halt, Liberty};

@@ -5,6 +5,7 @@ use std::fs::File;
 use std::io::{BufRead, BufReader};
 use std::path::Path;
 
+use formats::directory::histories_of_test;
 use serde::Serialize;
 
 use super::changes::Changes;
@@ -13,7 +14,7 @@ use super::recipe::Recipe;
 use super::sdk_output::SDK_OUTPUT;
 use super::stopping::StoppedCluster;
 use crate::journal::WATCHES;
-use crate::{Error, FAULTS, HISTORY, System, histories_of_test};
+use crate::{Error, FAULTS, HISTORY, System};
 
 /// The comparison of a recording with its replay.
 #[derive(Debug, Default, Serialize)]

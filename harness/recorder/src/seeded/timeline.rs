@@ -3,14 +3,12 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use formats::directory::TIMELINE;
 use formats::passwords::Passwords;
 use serde::{Deserialize, Serialize};
 use supervisor::{Activity, Observations};
 
 use crate::Error;
-
-/// Name of the file with the [`Timeline`] of a deterministic recording.
-pub const TIMELINE: &str = "timeline.json";
 
 /// Version of the format of [`TIMELINE`].
 const SCHEMA: u32 = 1;
@@ -139,13 +137,5 @@ impl Timeline {
         let growth = self.logs.get(log)?;
         let write = growth.partition_point(|(lines, _)| *lines < number);
         growth.get(write).or(growth.last()).map(|(_, at)| *at)
-    }
-
-    /// Returns what a clock of a test showed at the time 0, if its readings from `first` to `last` fit one in nanoseconds.
-    #[must_use]
-    pub fn zero_of_clock(&self, first: i64, last: i64) -> Option<i64> {
-        let is_in_run = |reading: i64| (self.from_ns..=self.to_ns).contains(&reading);
-        let fits = |zero: &i64| [first, last].iter().all(|at| is_in_run(at.saturating_sub(*zero)));
-        [self.zero_unix_ns, self.zero_monotonic_ns].into_iter().find(fits)
     }
 }

@@ -1,7 +1,9 @@
 //! Reads the value of `--until`, and finds that moment in the files of a recording.
 
+use std::iter::once;
 use std::path::Path;
 
+use formats::directory::{histories_of_test, zero_of_clock};
 use recorder::seeded::{Halt, Recipe, SDK_OUTPUT, SdkLine, Timeline};
 
 use crate::harness::record::node_symptoms::CRASH;
@@ -109,15 +111,16 @@ impl Moments<'_> {
     }
 
     fn time_of_operation(&self, file: &str, line: usize) -> Result<i64, String> {
-        let of_test = recorder::histories_of_test(self.directory).iter().any(|one| one == file);
+        let of_test = histories_of_test(self.directory).iter().any(|one| one == file);
         if !of_test && ![recorder::HISTORY, recorder::WATCHES].contains(&file) {
             return Err("names neither a log nor the history of the recording".to_owned());
         }
         let time =
             u32::try_from(line).ok().and_then(|line| time_of(&self.directory.join(file), line));
-        let time = time.ok_or("is no line with the time of an operation")?.cast_signed();
-        let zero = if of_test { self.timeline.zero_of_clock(time, time) } else { Some(0) };
-        Ok(time - zero.ok_or("has a time on a clock of the test's own")?)
+        let time = time.ok_or("is no line with the time of an operation")?;
+        let zero = if of_test { zero_of_clock(self.directory, once(time)) } else { Some(0) };
+        let zero = zero.ok_or("has a time on a clock of the test's own")?;
+        Ok(time.cast_signed() - zero.cast_signed())
     }
 }
 

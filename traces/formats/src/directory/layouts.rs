@@ -1,10 +1,10 @@
 //! Recognises the directories in which tools store one run, by the names of their files.
 
-use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
 use base::sort::SharedSort;
 
+use super::own_test::histories_of_test;
 use crate::error::{Error, Problem};
 
 /// Endings of the names of files that can be recordings.
@@ -22,9 +22,8 @@ pub(super) const CALLS: &str = "calls.jsonl";
 /// Name of the file with the options of `quorate record`.
 pub(super) const RUN: &str = "run.json";
 
-/// The files of a run with the user's own test. The history has the test's clock, and so is read without the faults.
+/// Marks a run with the user's own test. Its history has the test's clock, and so is read without the faults.
 const LOG_OF_TEST: &str = "test/log";
-const HISTORIES_OF_TEST: &str = "test/histories";
 
 /// The file in which `quorate record` keeps what the servers did, and which has no operations.
 pub(super) const SERVERS: &str = "servers.jsonl";
@@ -88,9 +87,7 @@ pub(super) fn run(directory: &Path, entries: &[PathBuf]) -> Option<Run> {
         });
     }
     if there(directory, RUN).is_some() && there(directory, LOG_OF_TEST).is_some() {
-        let parts = directory.join(HISTORIES_OF_TEST).read_dir().into_iter().flatten().flatten();
-        let parts = parts.filter(|part| part.metadata().is_ok_and(|about| about.len() > 0));
-        let files = Vec::from_iter(BTreeSet::from_iter(parts.map(|part| part.path())));
+        let files = histories_of_test(directory).iter().map(|part| directory.join(part)).collect();
         return Some(Run { tool: Tool::Recorder, files, is_whole: true });
     }
     if let Some(files) = reported(entries) {

@@ -19,6 +19,7 @@ mod archive;
 mod found;
 mod jepsen_store;
 mod layouts;
+mod own_test;
 mod recorded;
 mod run_file;
 mod walk;
@@ -31,6 +32,7 @@ use crate::error::{Error, Problem};
 pub use archive::Unpacked;
 pub use found::{Found, RecordingFiles, Skipped};
 pub use jepsen_store::Store;
+pub use own_test::{HISTORIES_OF_TEST, TIMELINE, histories_of_test, zero_of_clock};
 pub use run_file::Missing;
 
 /// Finds the recordings that some paths lead to: files, directories, tar archives, or `-` for the standard input.

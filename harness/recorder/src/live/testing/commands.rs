@@ -8,13 +8,14 @@ use std::process::{Command, ExitStatus, Stdio};
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
+use formats::directory::HISTORIES_OF_TEST;
 use nix::sys::signal::{Signal, killpg};
 use nix::unistd::Pid;
 
 use crate::live::log::{Log, last_lines};
 use crate::live::own_nodes::{ADDRESSES, DATA};
 use crate::live::process::{Node, died_of};
-use crate::own_test::{HISTORIES, TEST, TestFailure, TestResult, log_of_lane};
+use crate::own_test::{TEST, TestFailure, TestResult, log_of_lane};
 use crate::{Error, Output};
 
 /// The variable with further options of pytest, which would otherwise share its cache between all runs.
@@ -60,7 +61,7 @@ pub(super) struct Commands<'a> {
 impl<'a> Commands<'a> {
     pub(super) fn new(output: &'a Output, endpoints: &[String]) -> Result<Commands<'a>, Error> {
         let data = Node::data(&output.directory.join(TEST));
-        for folder in [&data, &output.directory.join(HISTORIES)] {
+        for folder in [&data, &output.directory.join(HISTORIES_OF_TEST)] {
             std::fs::create_dir_all(folder).map_err(|error| Error::file(folder, error))?;
         }
         let (addresses, running, result) =
@@ -125,7 +126,10 @@ impl<'a> Commands<'a> {
             .args(["-c", command])
             .env(ADDRESSES, &self.addresses)
             .env(DATA, &self.data)
-            .env("QUORATE_HISTORY", directory.join(format!("{HISTORIES}/{number:04}.jsonl")))
+            .env(
+                "QUORATE_HISTORY",
+                directory.join(format!("{HISTORIES_OF_TEST}/{number:04}.jsonl")),
+            )
             .envs(environment.variables_of_assertions().iter().copied())
             .env(PYTEST, format!("-o cache_dir=/tmp/pytest-cache {for_pytest}"))
             // Otherwise, a test in Python that hangs would show no output.

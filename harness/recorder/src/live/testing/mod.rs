@@ -8,6 +8,7 @@ use std::sync::atomic::Ordering;
 use std::thread::ScopedJoinHandle;
 use std::time::{Duration, Instant};
 
+use formats::directory::HISTORIES_OF_TEST;
 use supervisor::Order;
 
 use self::commands::{Commands, Killed, Stage};
@@ -15,7 +16,7 @@ use self::drivers::Drivers;
 use super::fault_injection::{FaultInjector, FaultyNodes};
 use super::recovery::LONG_RECOVERY;
 use super::{Clock, Cluster, Server, Setup};
-use crate::own_test::{AwaitsSetup, HISTORIES, SETUP_COMPLETE};
+use crate::own_test::{AwaitsSetup, SETUP_COMPLETE};
 use crate::{Error, Output, Plan, Test};
 
 /// Time that a message of the test takes to a node. Computing takes no virtual time, so without it, a short test would
@@ -65,7 +66,7 @@ pub(super) fn run(
     })?;
     cluster.end(output);
     // This succeeds only if no command has left a history.
-    drop(std::fs::remove_dir(output.directory.join(HISTORIES)));
+    drop(std::fs::remove_dir(output.directory.join(HISTORIES_OF_TEST)));
     if !plan.keep_data {
         drop(std::fs::remove_dir_all(&commands.data));
     }
