@@ -2,6 +2,8 @@
 
 use include_dir::{Dir, include_dir};
 
+use crate::Problem;
+
 /// The folder `assets`. Cargo builds this crate again when one of its files is edited. A new module takes effect with
 /// its line in `modules.txt`.
 static ASSETS: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/assets");
@@ -9,6 +11,24 @@ static ASSETS: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/assets");
 /// Returns the text of the file with this path, which is relative to the page.
 pub(crate) fn asset(path: &str) -> Option<&'static str> {
     ASSETS.get_file(path)?.contents_utf8()
+}
+
+/// Returns the text of a file without which the page cannot work.
+pub(crate) fn required(path: &str) -> Result<&'static str, Problem> {
+    asset(path).ok_or_else(|| Problem::Internal(format!("the program has no page file {path}")))
+}
+
+/// Joins the modules of the page into one, which fits into a report and loads with one request. The imported names are
+/// then defined in the same module, so the imports and the keyword `export` are removed.
+pub(crate) fn script() -> Result<String, Problem> {
+    let mut all = String::new();
+    for module in required("modules.txt")?.lines().filter(|line| !line.is_empty()) {
+        for line in required(module)?.lines().filter(|line| !line.starts_with("import ")) {
+            all += line.strip_prefix("export ").unwrap_or(line);
+            all.push('\n');
+        }
+    }
+    Ok(all)
 }
 
 /// Returns the MIME type of a file, for the header `Content-Type`.
@@ -28,7 +48,7 @@ mod tests {
 
     use super::*;
 
-    /// In a report, all modules are joined into one, so no two of them may define the same name.
+    /// All modules are joined into one, so no two of them may define the same name.
     #[test]
     fn no_two_script_modules_define_the_same_name() {
         let mut known = BTreeMap::new();

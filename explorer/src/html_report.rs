@@ -5,7 +5,7 @@
 
 use serde::Serialize;
 
-use crate::assets::asset;
+use crate::assets::{required, script};
 use crate::{Page, Problem};
 
 /// Builds a report that shows the outcome of a command with its evidence.
@@ -49,25 +49,22 @@ const POLICY: &str = "<meta http-equiv=\"Content-Security-Policy\" content=\"def
 
 const STYLE: &str = "<link rel=\"stylesheet\" href=\"style.css\">";
 const LIBRARY: &str = "<script src=\"vendor/htm-preact.js\"></script>";
-const MODULES: &str = "<script type=\"module\" src=\"main.js\"></script>";
+const MODULES: &str = "<script type=\"module\" src=\"page.js\"></script>";
 const FIRST: &str = "<meta charset=\"utf-8\">";
 
 fn page(content: &impl Serialize) -> Result<String, Problem> {
-    let text = |path: &str| {
-        asset(path).ok_or_else(|| Problem::Internal(format!("the program has no page file {path}")))
-    };
     // A `<` in the data could end the `<script>` element; JSON allows it to be escaped.
     let json = serde_json::to_string(content)
         .map_err(|error| Problem::Internal(error.to_string()))?
         .replace('<', "\\u003c");
-    let style = format!("<style>\n{}</style>", text("style.css")?);
-    let library = format!("<script>\n{}</script>", text("vendor/htm-preact.js")?);
+    let style = format!("<style>\n{}</style>", required("style.css")?);
+    let library = format!("<script>\n{}</script>", required("vendor/htm-preact.js")?);
     let modules = format!(
         "<script type=\"application/json\" id=\"report\">{json}</script>\n\
          <script type=\"module\">\n{}</script>",
-        joined(text("modules.txt")?, text)?
+        script()?
     );
-    let mut page = text("index.html")?.to_owned();
+    let mut page = required("index.html")?.to_owned();
     let first = format!("{FIRST}\n{POLICY}");
     // The data is inserted last. Otherwise, a text in the data that looks like a placeholder would be
     // replaced, too.
@@ -80,20 +77,4 @@ fn page(content: &impl Serialize) -> Result<String, Problem> {
         page = format!("{before}{instead}{after}");
     }
     Ok(page)
-}
-
-/// Joins the modules of the page into one module. The imported names are then defined in the same module, so
-/// the imports and the keyword `export` are removed.
-fn joined(
-    modules: &str,
-    text: impl Fn(&str) -> Result<&'static str, Problem>,
-) -> Result<String, Problem> {
-    let mut all = String::new();
-    for module in modules.lines().filter(|line| !line.is_empty()) {
-        for line in text(module)?.lines().filter(|line| !line.starts_with("import ")) {
-            all += line.strip_prefix("export ").unwrap_or(line);
-            all.push('\n');
-        }
-    }
-    Ok(all)
 }

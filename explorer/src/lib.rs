@@ -20,7 +20,7 @@
 //! | `export/` | converts a path for other programs, and to a regression test |
 //! | `html_report.rs`, `assets.rs` | the single file, and the scripts that are compiled into the program |
 //! | `server/` | the HTTP API of `docs/explorer-api.md`. It needs the feature `server`; `--report` does not |
-//! | `../assets/` | JavaScript modules that need no build step, and one vendored library. `main.js` chooses the page, and `modules.txt` lists the modules in the order of their imports |
+//! | `../assets/` | JavaScript modules that need no build step, and one vendored library. `main.js` chooses the page, and `modules.txt` lists the modules in the order in which `assets.rs` joins them |
 //!
 //! # Invariants
 //!

@@ -329,7 +329,7 @@ fn the_content_security_policy_allows_only_this_server() {
     let page = served.client.get("/");
     assert_eq!(page.status, 200);
     assert!(page.body.starts_with("<!doctype html>"));
-    for path in ["/", "/main.js", "/api/v1/models", "/nothing"] {
+    for path in ["/", "/page.js", "/api/v1/models", "/nothing"] {
         let headers = served.client.get(path).headers;
         for expected in [
             "content-security-policy: default-src 'none'; script-src 'self';",
@@ -339,7 +339,7 @@ fn the_content_security_policy_allows_only_this_server() {
             assert!(headers.contains(expected), "{path}: {headers}");
         }
     }
-    let script = served.client.get("/main.js");
+    let script = served.client.get("/page.js");
     assert!(script.headers.contains("content-type: text/javascript"));
     for path in ["/../Cargo.toml", "/..%2fCargo.toml", "/%2e%2e/Cargo.toml", "/src/lib.rs", "//"] {
         let answer = served.client.get(path);

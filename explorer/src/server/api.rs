@@ -23,7 +23,7 @@ use super::catalogue::catalogue;
 use super::guard::guard;
 use super::runs::{CheckRequest, ProgressView, Run};
 use super::{Opened, Shared, pages_api};
-use crate::assets::{asset, content_type};
+use crate::assets::{asset, content_type, script};
 use crate::export::file_name as export_name;
 use crate::graph::graph;
 use crate::html_report::{SentReport, report_on};
@@ -76,6 +76,7 @@ pub(super) fn router(shared: Arc<Shared>) -> Router {
     Router::new()
         .nest("/api/v1", api)
         .route("/", get(async || file("index.html")))
+        .route("/page.js", get(joined_script))
         .route("/{*path}", get(async |Path(path): Path<String>| file(&path)))
         .method_not_allowed_fallback(async || {
             let message = "this URL does not support this HTTP method";
@@ -84,6 +85,10 @@ pub(super) fn router(shared: Arc<Shared>) -> Router {
         .layer(body_limit(shared.config.memory, MEMORY_PER_BYTE_OF_JSON))
         .layer(from_fn_with_state(Arc::clone(&shared), guard))
         .with_state(shared)
+}
+
+async fn joined_script() -> Answer {
+    Ok(([(header::CONTENT_TYPE, content_type("page.js"))], script()?).into_response())
 }
 
 fn file(path: &str) -> Response {
