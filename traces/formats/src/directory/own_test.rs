@@ -3,10 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use history::{History, Timeline};
 use serde::Deserialize;
-
-use super::found::RecordingFiles;
 
 /// The folder of a run with the files that commands know as `QUORATE_HISTORY`. Each has its own, which it may overwrite.
 pub const HISTORIES_OF_TEST: &str = "test/histories";
@@ -43,15 +40,4 @@ pub fn zero_of_clock(run: &Path, readings: impl Iterator<Item = u64> + Clone) ->
     };
     let mut zeros = [zero_unix_ns, zero_monotonic_ns].into_iter();
     zeros.find(|zero| readings.clone().all(|reading| is_in_run(reading, *zero)))
-}
-
-impl RecordingFiles {
-    /// Returns the [`History::run_zero`] of the history in these files, if a test has written them.
-    #[must_use]
-    pub fn run_zero(&self, history: &History) -> Option<u64> {
-        let folder = self.files.first()?.path.parent()?;
-        let run = folder.ancestors().nth(2).filter(|_| folder.ends_with(HISTORIES_OF_TEST))?;
-        let axis = Some(Timeline::of(history)).filter(|axis| axis.unit() == "ns")?;
-        zero_of_clock(run, history.operations.iter().map(|one| axis.base + axis.at(one.call)))
-    }
 }

@@ -1,4 +1,4 @@
-//! What the file `run.json` of `quorate record` says about the recording beside it.
+//! What the files `run.json` and `timeline.json` of `quorate record` say about their recording.
 
 use std::path::Path;
 
@@ -6,10 +6,11 @@ use serde::Deserialize;
 
 use super::found::{FoundFile, RecordingFiles};
 use super::layouts::{CALLS, RECORDED, RUN, WATCHES, plain_name, there};
+use super::own_test::{HISTORIES_OF_TEST, zero_of_clock};
 use crate::passwords::Passwords;
 use crate::{Source, TextLines};
-use history::Notice;
 use history::revisions::Counter;
+use history::{History, Notice, Timeline};
 
 /// The evidence that a recording lacks.
 #[derive(Debug, Clone, Default)]
@@ -61,6 +62,15 @@ impl RecordingFiles {
     pub fn logs_clock(&self) -> Option<f64> {
         let (_, _, run) = self.run()?;
         if run["clock"] == "virtual" { Some(0.0) } else { run["zero_unix_seconds"].as_f64() }
+    }
+
+    /// Returns the [`History::run_zero`] of the history in these files, if a test has written them.
+    #[must_use]
+    pub fn run_zero(&self, history: &History) -> Option<u64> {
+        let folder = self.files.first()?.path.parent()?;
+        let run = folder.ancestors().nth(2).filter(|_| folder.ends_with(HISTORIES_OF_TEST))?;
+        let axis = Some(Timeline::of(history)).filter(|axis| axis.unit() == "ns")?;
+        zero_of_clock(run, history.operations.iter().map(|one| axis.base + axis.at(one.call)))
     }
 
     /// Returns the history of `quorate record`, and the lines and fields of the file `run.json` beside it.
