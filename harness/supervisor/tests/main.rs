@@ -104,6 +104,13 @@ fn the_seed_alone_decides_what_a_program_sees() {
 }
 
 #[test]
+fn questions_about_the_processor_do_not_change_a_run() {
+    let Some(program) = Program::compile("seeds") else { return };
+    let [plain, asking] = ["threads", "threads_after_cpuid"].map(|case| program.run(case, 1));
+    assert_eq!((plain.output, plain.virtual_time), (asking.output, asking.virtual_time));
+}
+
+#[test]
 #[ignore = "needs a C++ compiler"]
 fn the_seed_decides_the_random_device_of_cpp() {
     let folder = tempfile::tempdir().unwrap();

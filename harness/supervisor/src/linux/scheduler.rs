@@ -15,6 +15,7 @@ use super::threads::{Next, Progress, Thread};
 use super::timers::Expiry;
 use super::tracee::Stop;
 use super::waiting::{OnSignal, Wait};
+use super::x86_64::Trapped;
 use super::{outside, procfs};
 use crate::job::{Error, Event, Report};
 
@@ -184,7 +185,11 @@ impl Machine {
                 self.adopt_child(thread, is_vfork)?;
                 return Ok(is_vfork.then(|| End::Waits(Wait::default())));
             }
-            Stop::Signal(libc::SIGSEGV) if self.emulate_instruction(thread)? => {
+            Stop::Signal(libc::SIGSEGV) if let Some(kind) = self.emulate_instruction(thread)? => {
+                // The processor decides how often a program asks, and whether that faults. So it may not change the run.
+                if kind == Trapped::Cpuid {
+                    return Ok(None);
+                }
                 thread.busy_calls = thread.busy_calls.saturating_add(1);
                 self.charge(thread)?;
                 return Ok((thread.busy_calls > BUSY_CALLS).then_some(End::Ready));

@@ -8,18 +8,16 @@ use super::machine::Machine;
 use super::procfs::{self, bit};
 use super::raw;
 use super::threads::Thread;
-use super::x86_64::SYSCALL_IN_IMAGE;
+use super::x86_64::{SYSCALL_IN_IMAGE, Trapped};
 
 impl Machine {
-    /// Executes the instruction at which a thread has faulted, and returns whether it was one of these.
-    pub fn emulate_instruction(&mut self, thread: &mut Thread) -> nix::Result<bool> {
+    /// Executes the instruction at which a thread has faulted, if it is one of these.
+    pub fn emulate_instruction(&mut self, thread: &mut Thread) -> nix::Result<Option<Trapped>> {
         let time = self.clocks(thread).read(Clock::Monotonic, self.now);
         let tracee = &mut thread.tracee;
         tracee.load()?;
         let code = tracee.read(tracee.registers.instruction(), 3).unwrap_or_default();
-        if !tracee.registers.emulate(&code, time as u64) {
-            return Ok(false);
-        }
+        let Some(kind) = tracee.registers.emulate(&code, time as u64) else { return Ok(None) };
         // If the signal was blocked, the kernel has unblocked it and removed its handler, which Java and Go need.
         if let Some(action) = self.process(thread.pid)?.fault_handler
             && procfs::signals(tracee.tid).caught & bit(SIGSEGV) == 0
@@ -32,6 +30,6 @@ impl Machine {
             tracee.write_words(place, saved)?;
             raw::swap_signal_mask(tracee.tid, mask | bit(SIGSEGV))?;
         }
-        tracee.store().map(|()| true)
+        tracee.store().map(|()| Some(kind))
     }
 }

@@ -81,10 +81,11 @@ impl Registers {
         self
     }
 
-    /// Executes the instruction `code`, and returns whether it is one that the supervisor traps.
-    pub fn emulate(&mut self, code: &[u8], time: u64) -> bool {
+    /// Executes the instruction `code`, if it is one that the supervisor traps.
+    pub fn emulate(&mut self, code: &[u8], time: u64) -> Option<Trapped> {
         let all = &mut self.0;
         let stamp = (time & 0xffff_ffff, time >> 32);
+        let mut kind = Trapped::Clock;
         match code {
             // rdtsc
             [0x0f, 0x31, ..] => (all.rax, all.rdx) = stamp,
@@ -93,12 +94,22 @@ impl Registers {
             [0x0f, 0xa2, ..] => {
                 [all.rax, all.rbx, all.rcx, all.rdx] =
                     cpuid(all.rax as u32, all.rcx as u32).map(u64::from);
+                kind = Trapped::Cpuid;
             }
-            _ => return false,
+            _ => return None,
         }
         all.rip += 2;
-        true
+        Some(kind)
     }
+}
+
+/// The kinds of instructions that the supervisor executes in place of a thread.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Trapped {
+    /// A read of the time stamp counter.
+    Clock,
+    /// A question about the processor.
+    Cpuid,
 }
 
 /// Lets `cpuid` and `rdtsc` fault in this thread as in the supervised ones. The kernel would otherwise change that at

@@ -1,6 +1,7 @@
 // Cases that a real kernel would answer differently each time, or never.
 #include "common.h"
 
+#include <cpuid.h>
 #include <sys/auxv.h>
 #include <sys/random.h>
 #include <sys/shm.h>
@@ -15,6 +16,12 @@ static void *race(void *unused) {
 CASE(threads) {
     pthread_t one = spawn(race), other = spawn(race);
     pthread_join(one, NULL), pthread_join(other, NULL);
+}
+
+// As a program begins on another processor, about which the C library asks more questions.
+CASE(threads_after_cpuid) {
+    for (unsigned i = 0, a, b, c, d; i < 100; i++) __get_cpuid(1, &a, &b, &c, &d);
+    threads();
 }
 
 CASE(sources) {
