@@ -6,6 +6,7 @@ use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
 use base64::Engine;
+use fantoccini::elements::Element;
 use fantoccini::key::Key;
 use fantoccini::wd::WebDriverCompatibleCommand;
 use fantoccini::{Client, ClientBuilder, Locator};
@@ -19,6 +20,9 @@ pub type Failure = fantoccini::error::CmdError;
 /// Time after which waiting for the page fails. A busy machine needs less, so only a mistake in the page
 /// leads to this failure.
 const MOST_WAIT: Duration = Duration::from_secs(90);
+
+/// Time between two looks at a page that a test waits for. Most changes show within a frame or two.
+const LOOK_EVERY: Duration = Duration::from_millis(20);
 
 /// JavaScript function that cancels the next click unless it hits an element that a CSS selector finds.
 /// Afterwards, `endWatchingClick()` returns whether the click was cancelled, once the page has heard of a new URL.
@@ -197,7 +201,7 @@ impl Browser {
                 let text = self.js("document.body.innerText.slice(0, 1500)").await;
                 panic!("not true within {MOST_WAIT:?}: {expression}; the page shows: {text}");
             }
-            tokio::time::sleep(Duration::from_millis(40)).await;
+            tokio::time::sleep(LOOK_EVERY).await;
         }
     }
 
@@ -210,9 +214,7 @@ impl Browser {
     pub async fn click(&self, selector: &str) {
         let began = Instant::now();
         loop {
-            let wait = self.client.wait().at_most(MOST_WAIT);
-            let element = wait.for_element(Locator::Css(selector)).await;
-            let element = element.unwrap_or_else(|error| panic!("{selector}: {error}"));
+            let element = self.element(selector).await;
             self.js(&format!("({WATCH_CLICK})({})", json!(selector))).await;
             element.click().await.unwrap_or_else(|error| panic!("{selector}: {error}"));
             if self.js("window.endWatchingClick?.()").await != json!(true) {
@@ -227,10 +229,17 @@ impl Browser {
     /// # Panics
     /// The element does not appear.
     pub async fn text(&self, selector: &str) -> String {
-        let wait = self.client.wait().at_most(MOST_WAIT);
+        self.element(selector)
+            .await
+            .text()
+            .await
+            .expect("the driver returns the text of the element")
+    }
+
+    async fn element(&self, selector: &str) -> Element {
+        let wait = self.client.wait().at_most(MOST_WAIT).every(LOOK_EVERY);
         let element = wait.for_element(Locator::Css(selector)).await;
-        let element = element.unwrap_or_else(|error| panic!("{selector}: {error}"));
-        element.text().await.expect("the driver returns the text of the element")
+        element.unwrap_or_else(|error| panic!("{selector}: {error}"))
     }
 
     /// Types characters into the element that has the focus.
@@ -310,7 +319,7 @@ impl Browser {
                 return path.clone();
             }
             assert!(began.elapsed() < MOST_WAIT, "the browser has downloaded no file *.{ending}");
-            tokio::time::sleep(Duration::from_millis(50)).await;
+            tokio::time::sleep(LOOK_EVERY).await;
         }
     }
 }
