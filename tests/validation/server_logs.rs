@@ -90,6 +90,16 @@ fn junit_has_a_case_for_each_format_and_for_the_history() {
     );
 }
 
+#[test]
+fn logs_are_not_named_after_the_history_beside_them() {
+    let files = ["history.jsonl.gz", "n1/log.gz", "n2/log.gz", "n3/log.gz"];
+    let mut command = std::process::Command::new(quorate());
+    command.args(["validate", "--protocol", "raft"]).args(files);
+    let output = command.current_dir(data("etcd-cut-off-member")).output().expect("it runs");
+    let text = String::from_utf8_lossy(&output.stdout);
+    assert!(text.contains("\nn1/log.gz, n2/log.gz, n3/log.gz: conforms to raft"), "{text}");
+}
+
 /// Records the cluster in the recorder's process, and judges its servers and clients.
 #[cfg(target_os = "linux")]
 fn recorded(arguments: &[&str]) -> Value {
