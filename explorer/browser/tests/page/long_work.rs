@@ -146,18 +146,24 @@ fn an_upload_ends_with_stop_with_other_files_and_with_its_page() {
         let [early, late] = ["early.jsonl", "late.jsonl"]
             .map(|name| generated(folder.path(), name, "--operations 50"));
         browser.goto(&explorer.page("")).await;
+        wait_for(browser, "button[type=submit]").await;
         browser.js(HOLD_UPLOADS).await;
-        choose_files(browser, &[&early]).await;
-        assert!(browser.text(".uploading").await.starts_with("Reading and judging early.jsonl"));
+        let begin = async |file: &str, name: &str| {
+            choose_files(browser, &[file]).await;
+            let said = "document.querySelector('.uploading span')?.textContent";
+            browser.until(&format!("{said} === 'Reading and judging {name}…'")).await;
+        };
+        begin(&early, "early.jsonl").await;
+        assert_readable(browser, "an upload").await;
         browser.click(".uploading [name=stop]").await;
         browser.until("abandoned === 1 && document.querySelector('.uploading') === null").await;
 
-        choose_files(browser, &[&early]).await;
+        begin(&early, "early.jsonl").await;
         browser.click("a.brand").await;
         browser.until("abandoned === 2").await;
 
-        choose_files(browser, &[&early]).await;
-        choose_files(browser, &[&late]).await;
+        begin(&early, "early.jsonl").await;
+        begin(&late, "late.jsonl").await;
         browser.until("abandoned === 3").await;
         assert_eq!(count(browser, ".notice").await, 0);
         browser.js("release()").await;
