@@ -1,6 +1,6 @@
 //! Checks the logs of servers against a model, and ties a violation in the history to what the servers did.
 
-use std::path::Path;
+use std::collections::BTreeSet;
 use std::sync::OnceLock;
 use std::time::Instant;
 
@@ -34,9 +34,10 @@ pub(super) fn check(plan: &Plan, (protocol, found): Logs, all: &mut Validation) 
             Vec::new()
         }
     };
-    let named = || found.iter().flat_map(conformance::Found::named);
-    let is_no_log = |path: &Path| named().any(|(file, is_log)| !is_log && file.path == path);
-    let logs = plan.paths.iter().filter(|path| !is_no_log(path));
+    let named = found.iter().flat_map(conformance::Found::named);
+    let others =
+        BTreeSet::from_iter(named.filter(|(_, is_log)| !is_log).map(|(file, _)| &file.path));
+    let logs = plan.paths.iter().filter(|path| !others.contains(path));
     all.logs = Some(ServerLogs {
         program: plan.context.program(),
         protocol: protocol.name(),
