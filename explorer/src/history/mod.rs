@@ -238,7 +238,7 @@ pub struct ClockView {
     /// Value that was subtracted from all times, as decimal digits, because it may exceed the integers
     /// that JavaScript represents exactly.
     pub base: String,
-    /// The [`history::History::run_zero`], likewise.
+    /// What the clock of a test showed at the time 0 of its run, as decimal digits, if that is known.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub run_zero: Option<String>,
 }

@@ -121,7 +121,7 @@ impl Format {
     }
 }
 
-/// Splits `NAME=VALUE` at its first sign of equality.
+/// Splits `NAME=VALUE` at its first equals sign.
 pub fn parse_assignment(text: &str) -> Result<(String, String), &'static str> {
     match text.split_once('=') {
         Some((name, value)) if !name.is_empty() => Ok((name.to_owned(), value.to_owned())),

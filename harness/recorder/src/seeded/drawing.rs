@@ -108,10 +108,10 @@ impl<'a> SearchSpace<'a> {
         }
     }
 
-    /// Does [`Recipe::refuse_secrets`] for the commands of all tests that a run can draw.
+    /// Fails if a command that any run can draw seems to contain a secret, which a replay would have to save.
     ///
     /// # Errors
-    /// One seems to contain a secret.
+    /// One does, or the recipe is impossible.
     pub fn refuse_secrets(&self) -> Result<(), Error> {
         let test = self.tests.as_ref().map(|tests| Test {
             parallel: tests.commands().cloned().collect(),
