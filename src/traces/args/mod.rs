@@ -162,7 +162,7 @@ pub(crate) struct GenerateArgs {
     /// Number of keys
     #[arg(long, value_name = "N", default_value_t = 1, value_parser = clap::value_parser!(u32).range(1..=1_000_000))]
     pub(crate) keys: u32,
-    /// Number of different values that clients write [default: every write has its own value]
+    /// Number of different values that clients write, except to a stack [default: every write has its own value]
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u32).range(1..))]
     pub(crate) values: Option<u32>,
     /// Generate more operations that add data than operations that remove data: queues and stacks get longer,

@@ -24,7 +24,7 @@ pub enum Kind {
     KeyValue,
     /// A set with additions, removals and membership tests.
     Set,
-    /// A queue into which every element is put once.
+    /// A queue.
     Queue,
     /// A stack onto which every element is put once.
     Stack,
@@ -74,7 +74,7 @@ pub struct Recipe {
     /// Number of keys, each of which is an object of its own.
     pub keys: usize,
     /// Number of different values that clients write: 0, 1, 2 and so on, chosen at random. With `None`, and
-    /// in queues and stacks, every write has a new value.
+    /// in stacks, every write has a new value.
     pub values: Option<u32>,
     /// Whether the object should grow during the history. If so, two thirds of the operations on a queue or a
     /// stack put an element, and not only half of them. The values of a key-value store are then texts, and
@@ -347,11 +347,11 @@ impl<'a> Generator<'a> {
         if self.recipe.growing { self.rng.u8(..3) < 2 } else { self.rng.bool() }
     }
 
-    /// Chooses a value to write. Elements of queues and stacks are always new.
+    /// Chooses a value to write. Elements of stacks are always new.
     fn value(&mut self) -> i64 {
         self.fresh += 1;
         match self.recipe.values {
-            Some(values) if !matches!(self.recipe.kind, Kind::Queue | Kind::Stack) => {
+            Some(values) if self.recipe.kind != Kind::Stack => {
                 self.rng.i64(0..i64::from(values.max(1)))
             }
             _ => self.fresh,

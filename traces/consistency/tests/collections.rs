@@ -1,4 +1,4 @@
-//! Compares the engines for queues, stacks and sets of distinct elements, and for registers with
+//! Compares the engines for queues, stacks, priority queues and sets, and for registers with
 //! versions, with a search through all permutations.
 
 use std::collections::BTreeSet;
@@ -65,6 +65,10 @@ impl Object for Store {
     fn transfer(&self, call: &Transfer) -> Option<Transfer> {
         Some(*call)
     }
+
+    fn priority(&self, call: &Transfer) -> Option<i64> {
+        if let Transfer::Put(element) = call { Some(i64::from(*element) - 4) } else { None }
+    }
 }
 
 /// Seeds from this one on create histories that may put an element twice.
@@ -85,7 +89,7 @@ fn with_pending(store: Store, pending: u32, seed: u64) -> Vec<Entry<Transfer>> {
     let mut elements: Vec<u32> = (0..9).collect();
     rng.shuffle(&mut elements);
     if seed >= REPEATED {
-        elements.iter_mut().for_each(|element| *element %= 6);
+        elements.iter_mut().for_each(|element| *element %= 2 + seed as u32 % 5);
     }
     let mut state = Vec::new();
     let (mut put, mut history) = (Vec::new(), Vec::new());
@@ -167,14 +171,39 @@ fn verdicts_on_stacks_of_distinct_elements_agree_with_brute_force() {
     assert_judged(&judged.collect::<Vec<_>>());
 }
 
+#[test]
+fn verdicts_on_priority_queues_of_distinct_elements_agree_with_brute_force() {
+    let queue = Store(Discipline::Least);
+    let judge = |seed| judge_by(Engine::PriorityQueue, &queue, &transfers(queue, seed), seed);
+    assert_judged(&Vec::from_iter((0..ROUNDS).map(judge)));
+}
+
+/// Each such history gets a verdict from one of the two engines for queues.
+#[test]
+fn verdicts_on_queues_with_repeated_elements_agree_with_brute_force() {
+    let queue = Store(Discipline::Queue);
+    let mut verdicts = Vec::new();
+    for seed in REPEATED..REPEATED + ROUNDS {
+        let history = transfers(queue, seed);
+        if judge_by(Engine::Queue, &queue, &history, seed).is_none() {
+            verdicts.push(judge_by(Engine::QueuePairs, &queue, &history, seed));
+        }
+    }
+    assert!(!verdicts.contains(&None));
+    assert_judged(&verdicts);
+}
+
 /// Tests histories with pending takes, for which an engine has to find out which elements they took.
-/// The engine for queues must always succeed, and the engine for stacks in most histories.
+/// The engine for queues must always succeed, and the others in most histories.
 #[test]
 fn verdicts_on_histories_with_pending_takes_agree_with_brute_force() {
-    for discipline in [Discipline::Queue, Discipline::Stack] {
+    for (discipline, engine) in [
+        (Discipline::Queue, Engine::Queue),
+        (Discipline::Stack, Engine::Stack),
+        (Discipline::Least, Engine::PriorityQueue),
+    ] {
         let store = Store(discipline);
         let is_queue = discipline == Discipline::Queue;
-        let engine = if is_queue { Engine::Queue } else { Engine::Stack };
         let (mut verdicts, mut silences) = (Vec::new(), 0);
         for seed in 0..ROUNDS {
             let history = with_pending(store, 20, seed);
@@ -199,6 +228,78 @@ fn verdicts_on_stores_with_repeated_elements_agree_with_brute_force() {
             let verdict = check(&store, &history, &Limits::default()).verdict;
             let is_linearizable = matches!(verdict, Verdict::Linearizable(_));
             assert_eq!(is_linearizable, brute_force(&store, &history), "{discipline:?} {seed}");
+        }
+    }
+}
+
+/// Creates a correct history of eight clients, in which one outcome in fifty is unknown. `element` gets the index of a put.
+fn long_history(
+    store: Store,
+    seed: u64,
+    element: fn(&mut Rng, u32) -> u32,
+) -> Vec<Entry<Transfer>> {
+    let (mut rng, mut state) = (Rng::with_seed(seed), Vec::new());
+    let operation = |index: u32| {
+        let call = if rng.u8(..100) < 52 {
+            Transfer::Put(*state.push_mut(element(&mut rng, index)))
+        } else {
+            store.take(&mut state).map_or(Transfer::Empty, Transfer::Take)
+        };
+        let point = 100 + u64::from(index) * 10;
+        match (point - rng.u64(..80), rng.u8(..50)) {
+            (began, 0) => Entry::pending(began, store.without_result(&call).unwrap_or(call)),
+            (began, _) => Entry::complete(began, point + rng.u64(..80), call),
+        }
+    };
+    (0..4_000).map(operation).collect()
+}
+
+/// Returns the verdict of the engines if they get a few steps for each operation. An order is verified.
+fn in_linear_time(store: Store, history: &[Entry<Transfer>]) -> Option<bool> {
+    let limits = Limits { steps: Some(10 * history.len() as u64), ..Limits::default() };
+    match check(&store, history, &limits).verdict {
+        Verdict::Linearizable(orders) => {
+            let members = Vec::from_iter(0..history.len() as u32);
+            assert_eq!(verify(&store, history, &members, &orders[0]), Ok(()));
+            Some(true)
+        }
+        Verdict::NotLinearizable(_) => Some(false),
+        Verdict::Unknown(_) => None,
+    }
+}
+
+#[test]
+fn long_histories_with_unknown_outcomes_need_a_few_steps_for_each_operation() {
+    for discipline in [Discipline::Queue, Discipline::Stack, Discipline::Least] {
+        let store = Store(discipline);
+        for seed in 0..20 {
+            let mut history =
+                long_history(store, seed, |rng, index| rng.u32(..1 << 16) << 16 | index);
+            assert_eq!(in_linear_time(store, &history), Some(true), "{discipline:?} {seed}");
+            // Without most of the lost takes, elements have vanished.
+            let mut lost = 0..;
+            history.retain(|entry| entry.operation != Transfer::Lost || lost.next() == Some(0));
+            assert_eq!(in_linear_time(store, &history), Some(false), "{discipline:?} {seed}");
+        }
+    }
+}
+
+#[test]
+fn a_long_queue_with_five_values_needs_a_few_steps_for_each_operation() {
+    let queue = Store(Discipline::Queue);
+    for seed in 0..20 {
+        let history = long_history(queue, seed, |rng, _| rng.u32(..5));
+        assert_eq!(in_linear_time(queue, &history), Some(true), "{seed}");
+    }
+}
+
+#[test]
+fn a_few_repeated_elements_do_not_slow_a_long_history_down() {
+    for discipline in [Discipline::Stack, Discipline::Least] {
+        let store = Store(discipline);
+        for seed in 0..10 {
+            let history = long_history(store, seed, |rng, _| rng.u32(..100_000));
+            assert_eq!(in_linear_time(store, &history), Some(true), "{discipline:?} {seed}");
         }
     }
 }

@@ -17,6 +17,8 @@
 //! | a register whose values are written once | sorting ([`Engine::Distinct`]) | `register/` |
 //! | a register with versions | the order of the versions, if that works ([`Engine::Versions`]) | `register/` |
 //! | a queue or stack that gets each element once | sorting ([`Engine::Queue`], [`Engine::Stack`]) | `collections/` |
+//! | a priority queue that gets each element once | sorting ([`Engine::PriorityQueue`]) | `collections/` |
+//! | any queue | a search for the put of each take ([`Engine::QueuePairs`]) | `collections/` |
 //! | a set that only grows | sorting ([`Engine::Growing`]) | `collections/` |
 //! | a counter | a beam search, which reports count as [`Engine::DepthFirst`] | `counter/` |
 //! | any register | a frontier of configurations ([`Engine::Frontier`]) | `register/frontier/` |
@@ -94,8 +96,12 @@ pub enum Engine {
     Queue,
     /// Checks stacks onto which every element is put once.
     Stack,
+    /// Checks priority queues into which every element is put once, in O(n log n).
+    PriorityQueue,
     /// Checks sets that only grow, in O(n log n) plus the total length of the reads.
     Growing,
+    /// Checks any queues. Searches for the put that belongs to each take.
+    QueuePairs,
     /// Checks any registers. Follows all ways in which the operations can have taken effect, from each call
     /// or return to the next one.
     Frontier,
@@ -105,12 +111,14 @@ pub enum Engine {
 
 impl Engine {
     /// Every engine, the fastest first.
-    pub const ALL: [Engine; 7] = [
+    pub const ALL: [Engine; 9] = [
         Engine::Distinct,
         Engine::Versions,
         Engine::Queue,
         Engine::Stack,
+        Engine::PriorityQueue,
         Engine::Growing,
+        Engine::QueuePairs,
         Engine::Frontier,
         Engine::DepthFirst,
     ];
@@ -122,7 +130,9 @@ impl Engine {
             Engine::Versions => "register-versions",
             Engine::Queue => "queue-distinct",
             Engine::Stack => "stack-distinct",
+            Engine::PriorityQueue => "priority-queue-distinct",
             Engine::Growing => "growing-set",
+            Engine::QueuePairs => "queue-pairs",
             Engine::Frontier => "register-frontier",
             Engine::DepthFirst => "depth-first",
         }
@@ -433,7 +443,7 @@ fn check_part(
     if let Some(outcome) = register.as_ref().and_then(by_values) {
         return (outcome, Engine::Distinct);
     }
-    if let Some(decided) = by_sorting(object, history, members, budget) {
+    if let Some(decided) = of_collection(object, history, members, budget) {
         return decided;
     }
     if let Some(outcome) = counter::decide(object, history, members, budget) {
@@ -476,20 +486,17 @@ fn check_part(
     }
 }
 
-/// Checks queues and stacks into which every element is put once, and sets that only grow. Returns `None` for
-/// all other operations, or if these engines reach no verdict.
-fn by_sorting(
+/// Checks queues, stacks, priority queues and sets that only grow. Returns `None` for all other operations, or if these
+/// engines reach no verdict.
+fn of_collection(
     object: &dyn Untyped,
     history: &[Entry<u32>],
     members: &[u32],
     budget: &Budget<'_>,
 ) -> Option<(Outcome, Engine)> {
-    if let Some(outcome) = collections::decide(object, history, members, budget) {
-        let is_stack = object.discipline() == Some(Discipline::Stack);
-        return Some((outcome, if is_stack { Engine::Stack } else { Engine::Queue }));
-    }
-    let outcome = collections::growing_set::decide(object, history, members)?;
-    Some((outcome, Engine::Growing))
+    let growing = || collections::growing_set::decide(object, history, members);
+    collections::decide(object, history, members, budget)
+        .or_else(|| Some((growing()?, Engine::Growing)))
 }
 
 /// Checks with one engine only, on one thread. Returns `None` if the engine cannot check these operations.
@@ -518,8 +525,12 @@ fn by_engine(
         Engine::Versions => {
             order_by_version::decide(&Register::new(object, history, &members)?, history)?
         }
-        Engine::Queue | Engine::Stack | Engine::Growing => {
-            by_sorting(object, history, &members, &budget).filter(|(_, used)| *used == engine)?.0
+        Engine::Queue
+        | Engine::Stack
+        | Engine::PriorityQueue
+        | Engine::Growing
+        | Engine::QueuePairs => {
+            of_collection(object, history, &members, &budget).filter(|(_, used)| *used == engine)?.0
         }
         Engine::Frontier => {
             frontier::search(&Register::new(object, history, &members)?, &mut allowance)?

@@ -75,6 +75,12 @@ pub(crate) const HISTORY_COMPARISONS: &[HistoryComparison] = &[
         quick: distinct_values(Kind::Queue, QUICK.0, QUICK.1),
     },
     HistoryComparison {
+        name: "queue-repeating",
+        title: "a queue, 5 values in all",
+        recipe: Recipe { values: Some(5), ..distinct_values(Kind::Queue, 2_000, 8) },
+        quick: Recipe { values: Some(5), ..distinct_values(Kind::Queue, 20, 2) },
+    },
+    HistoryComparison {
         name: "stack",
         title: "a stack of distinct elements",
         recipe: distinct_values(Kind::Stack, 200_000, 10),

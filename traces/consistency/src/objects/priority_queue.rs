@@ -90,6 +90,10 @@ impl Object for PriorityQueue {
             Action::Lost => Transfer::Lost,
         })
     }
+
+    fn priority(&self, call: &Call) -> Option<i64> {
+        if let Action::Insert(element, _) = call.action { Some(element) } else { None }
+    }
 }
 
 impl Recorded for PriorityQueue {

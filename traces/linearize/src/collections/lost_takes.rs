@@ -24,18 +24,16 @@
 //! later than x. Therefore, the engine assigns the i-th idle element to the i-th lost take. If the history has
 //! an order, it also has one with these assignments.
 //!
-//! *Stacks.* Here a deadline also depends on the positions at which elements are put, and there is no such
-//! rule. The engine first assumes that every idle element can be taken as soon as the first lost take is
-//! called. If there is no order under this assumption, there is none at all. If there is one, lost takes are
-//! inserted into this order as late as possible: when an idle element lies on top of the element that is
-//! taken next, or remains although an operation finds the stack empty. The result is a valid order if there
-//! are enough lost takes, and each was called in time. Otherwise `stack_with_pending_takes.rs` looks for
-//! another order.
+//! *Stacks and priority queues.* Here a deadline also depends on the times at which other operations take effect, and
+//! there is no such rule. Their engines begin with the deadlines that hold in every order, and make some of them earlier
+//! until there is an order. The lost take that was called first removes the element with the earliest deadline, and so
+//! on. If a take comes too late for its deadline, no other distribution of the takes meets all deadlines either.
 
 use base::sort::SharedSort;
+use rustc_hash::FxHashMap;
 
 use super::{Element, Transfers};
-use crate::common::history::{Entry, PENDING};
+use crate::common::history::PENDING;
 
 impl Element {
     /// Whether no operation is known to have taken the element. A pending take may have taken it. The put of
@@ -69,68 +67,60 @@ impl Transfers {
             element.wanted = element.called.max(first);
         }
     }
+}
 
-    /// For stacks: inserts pending takes into an order. They remove elements without a known take that lie on
-    /// top of the element which is taken next, or that are left when an operation finds the stack empty.
-    /// Returns `None` if there are too few pending takes, or if one of them was called too late for its
-    /// position.
-    pub(super) fn with_lost_takes(
-        &self,
-        history: &[Entry<u32>],
-        order: Vec<u32>,
-    ) -> Option<Vec<u32>> {
-        if self.lost.is_empty() {
-            return Some(order);
-        }
-        let mut roles = vec![Role::Other; history.len()];
-        for (number, element) in self.elements.iter().enumerate() {
-            roles[element.put as usize] = Role::Put(number);
-            if !element.is_idle() {
-                roles[element.take as usize] = Role::Take(number);
-            }
-        }
-        let mut lost = self.lost.iter();
-        let mut stack: Vec<usize> = Vec::new();
-        let mut whole = Vec::with_capacity(order.len() + self.lost.len());
-        for place in order {
-            let is_wanted = |&top: &usize| match roles[place as usize] {
-                Role::Put(_) => true,
-                Role::Take(number) => top == number,
-                Role::Other => false,
-            };
-            while let Some(top) = stack.last().filter(|top| !is_wanted(top)) {
-                if !self.elements[*top].is_idle() {
-                    return None;
-                }
-                stack.pop();
-                whole.push(lost.next()?.1);
-            }
-            match roles[place as usize] {
-                Role::Put(number) => stack.push(number),
-                Role::Take(_) => drop(stack.pop()?),
-                Role::Other => {}
-            }
-            whole.push(place);
-        }
-        keeps_time(history, &whole).then_some(whole)
+/// Deadlines by which lost takes have to remove idle elements.
+pub(super) struct Removals<'a> {
+    /// The times of the calls and the indices of the lost takes, in the order of the calls.
+    takes: &'a [(u64, u32)],
+    /// The deadline of each element, by the index of its put.
+    by: FxHashMap<u32, u64>,
+}
+
+impl<'a> Removals<'a> {
+    /// Takes pairs of a put and a deadline, which is [`PENDING`] if the element can stay.
+    pub(super) fn new(takes: &'a [(u64, u32)], deadlines: Vec<(u32, u64)>) -> Removals<'a> {
+        Removals { takes, by: deadlines.into_iter().filter(|(_, by)| *by != PENDING).collect() }
     }
-}
 
-/// Role of an operation in an order. The number is the index of its element in [`Transfers::elements`].
-#[derive(Clone, Copy)]
-enum Role {
-    Put(usize),
-    Take(usize),
-    /// An operation that found nothing, or a pending take.
-    Other,
-}
+    /// Returns the lost takes that no deadline needs.
+    pub(super) fn unused(&self) -> &'a [(u64, u32)] {
+        &self.takes[self.by.len()..]
+    }
 
-/// Whether the order keeps real time: an operation that had returned before another was called comes first.
-fn keeps_time(history: &[Entry<u32>], order: &[u32]) -> bool {
-    let mut first_end = PENDING;
-    order.iter().rev().all(|&place| {
-        let Entry { call, end, .. } = history[place as usize];
-        first_end = first_end.min(end);
-        call <= first_end
-    })
+    /// Gives each element with a deadline a lost take. An error has the put of one for which none was called in time.
+    pub(super) fn assign(&self, elements: &mut [Element]) -> Result<(), u32> {
+        let is_due =
+            |element: &&mut Element| element.is_idle() && self.by.contains_key(&element.put);
+        let mut idle = Vec::from_iter(elements.iter_mut().filter(is_due));
+        idle.sort_cold_by_key(|idle| (self.by[&idle.put], idle.stored));
+        let mut takes = self.takes.iter();
+        for idle in idle {
+            let is_in_time = |(call, _): &&(u64, u32)| idle.called.max(*call) <= self.by[&idle.put];
+            let &(call, take) = takes.next().filter(is_in_time).ok_or(idle.put)?;
+            (idle.take, idle.wanted) = (take, idle.called.max(call));
+        }
+        Ok(())
+    }
+
+    /// Demands that these elements are removed by `time`. If the lost takes cannot do that too, changes nothing and
+    /// returns false.
+    pub(super) fn demand<'e>(
+        &mut self,
+        idle: impl Iterator<Item = &'e Element>,
+        time: u64,
+    ) -> bool {
+        let mut by = self.by.clone();
+        for element in idle {
+            by.entry(element.put).and_modify(|by| *by = time.min(*by)).or_insert(time);
+        }
+        let mut times = Vec::from_iter(by.values().copied());
+        times.sort_unstable();
+        let is_enough = times.len() <= self.takes.len()
+            && times.iter().zip(self.takes).all(|(&by, &(call, _))| call <= by);
+        if is_enough {
+            self.by = by;
+        }
+        is_enough
+    }
 }

@@ -1,4 +1,4 @@
-//! Engines for queues and stacks into which every element is put once.
+//! Engines for queues, stacks and priority queues into which every element is put once.
 //!
 //! In every order, an element is put by the time at which its put or its take has returned, whichever is
 //! earlier (`stored`). Its take cannot take effect before both the put and the take have been called
@@ -16,17 +16,26 @@
 //!
 //! Pending puts of elements that are never taken are left out. A pending take may have taken any element, or
 //! none; `lost_takes.rs` explains how pending takes are handled.
+//!
+//! Elements that are put several times become distinct once it is known which put belongs to which take.
+//! `queue_pairs.rs` finds that out for queues. For the others, `repeated_elements.rs` tries one likely way.
 
 pub(super) mod growing_set;
 mod lost_takes;
+mod presence;
+mod priority_queue;
 pub(super) mod queue;
+mod queue_pairs;
+mod repeated_elements;
 mod segment_trees;
 pub(super) mod stack;
+mod stack_deadlines;
 mod stack_with_pending_takes;
 
 use base::sort::SharedSort;
 use rustc_hash::FxHashMap;
 
+use crate::Engine;
 use crate::common::budget::Budget;
 use crate::common::history::{Entry, PENDING};
 use crate::common::object::{Discipline, Transfer};
@@ -35,6 +44,16 @@ use crate::common::untyped_object::Untyped;
 
 /// Stands for no operation.
 const NONE: u32 = u32::MAX;
+
+/// An operation with its index in the history.
+type Placed = (u32, Transfer);
+
+/// A take and the put of its element, as indices in the history.
+#[derive(Clone, Copy)]
+struct Pair {
+    put: u32,
+    take: u32,
+}
 
 /// An element that was put, and perhaps taken.
 #[derive(Clone, Copy, Debug)]
@@ -54,7 +73,7 @@ struct Element {
     gone: u64,
 }
 
-/// The operations of a queue or a stack: puts and takes, as elements, and operations that found nothing.
+/// The operations of a collection: puts and takes, as elements, and operations that found nothing.
 #[derive(Clone, Debug, Default)]
 struct Transfers {
     elements: Vec<Element>,
@@ -71,40 +90,40 @@ struct Transfers {
     is_partial: bool,
 }
 
-/// Checks a queue or a stack. Returns `None` if the engines for queues and stacks reach no verdict.
+/// Checks a queue, a stack or a priority queue. Returns `None` if the engines for these reach no verdict.
 pub(super) fn decide(
     object: &dyn Untyped,
     history: &[Entry<u32>],
     members: &[u32],
     budget: &Budget<'_>,
-) -> Option<Outcome> {
-    let discipline = object.discipline().filter(|kind| *kind != Discipline::Least)?;
-    let Some(once) = put_once(object, history, members) else {
-        return decide_distinct(object, history, members, discipline, budget);
+) -> Option<(Outcome, Engine)> {
+    let discipline = object.discipline()?;
+    let engine = match discipline {
+        Discipline::Queue => Engine::Queue,
+        Discipline::Stack => Engine::Stack,
+        Discipline::Least => Engine::PriorityQueue,
     };
-    // Checks only the elements that are put once. If their operations have no order, the whole history has
-    // none either. If they have an order, the other elements may still contradict it, so that there is no
-    // verdict.
-    let outcome = decide_distinct(object, history, &once, discipline, budget);
-    outcome.filter(|outcome| matches!(outcome, Outcome::Violation(_)))
-}
-
-/// Returns the operations without those on elements that are put several times, or `None` if there are no
-/// such elements.
-fn put_once(object: &dyn Untyped, history: &[Entry<u32>], members: &[u32]) -> Option<Vec<u32>> {
-    let transfer = |place: u32| object.transfer(history[place as usize].operation);
-    let mut puts: FxHashMap<u32, u32> = FxHashMap::default();
-    for &place in members {
-        if let Some(Transfer::Put(element)) = transfer(place) {
-            *puts.entry(element).or_insert(0) += 1;
-        }
+    let placed = |&place: &u32| Some((place, object.transfer(history[place as usize].operation)?));
+    let operations: Vec<Placed> = members.iter().map(placed).collect::<Option<_>>()?;
+    let distinct = |operations: &[Placed]| decide_distinct(object, history, operations, budget);
+    let is_violation = |outcome: &Outcome| matches!(outcome, Outcome::Violation(_));
+    let Some(once) = repeated_elements::left_out(&operations) else {
+        return Some((distinct(&operations)?, engine));
+    };
+    // If the operations on the other elements have no order, the whole history has none either.
+    if let Some(violation) = distinct(&once).filter(is_violation) {
+        return Some((violation, engine));
     }
-    puts.retain(|_, count| *count > 1);
-    let is_once = |&place: &u32| match transfer(place) {
-        Some(Transfer::Put(element) | Transfer::Take(element)) => !puts.contains_key(&element),
-        _ => true,
+    let (pairs, engine) = match discipline {
+        Discipline::Queue => match queue_pairs::search(history, &operations, budget)? {
+            Ok(pairs) => (pairs, Engine::QueuePairs),
+            Err(outcome) => return Some((outcome, Engine::QueuePairs)),
+        },
+        _ => (repeated_elements::likely_pairs(history, &operations, discipline)?, engine),
     };
-    (!puts.is_empty()).then(|| members.iter().copied().filter(is_once).collect())
+    let outcome = distinct(&repeated_elements::told_apart(&operations, &pairs))?;
+    // Other pairs may have an order.
+    (!is_violation(&outcome)).then_some((outcome, engine))
 }
 
 /// Checks operations on elements that are put only once. Returns `None` if there is no verdict, for example
@@ -112,56 +131,49 @@ fn put_once(object: &dyn Untyped, history: &[Entry<u32>], members: &[u32]) -> Op
 fn decide_distinct(
     object: &dyn Untyped,
     history: &[Entry<u32>],
-    members: &[u32],
-    discipline: Discipline,
+    operations: &[Placed],
     budget: &Budget<'_>,
 ) -> Option<Outcome> {
-    budget.check_before(0..members.len()).ok()?;
-    let mut transfers = match Transfers::new(object, history, members)? {
+    budget.check_before(0..operations.len()).ok()?;
+    let mut transfers = match Transfers::new(history, operations)? {
         Err(places) => return Some(Outcome::Violation(places)),
         Ok(transfers) => transfers,
     };
-    match discipline {
-        Discipline::Queue => transfers.assign_lost_takes(),
-        _ => transfers.assume_earliest_takes(),
-    }
-    budget.check_before(0..members.len()).ok()?;
-    let outcome = match transfers.find_gaps(history) {
-        Err(places) => Outcome::Violation(places),
-        Ok(()) if discipline == Discipline::Queue => {
-            queue::order(&mut transfers).map_or_else(Outcome::Violation, Outcome::Linearizable)
+    budget.check_before(0..operations.len()).ok()?;
+    let outcome = match object.discipline()? {
+        Discipline::Queue => {
+            transfers.assign_lost_takes();
+            let order = transfers.find_gaps(history).and_then(|()| queue::order(&mut transfers));
+            order.map_or_else(Outcome::Violation, Outcome::Linearizable)
         }
-        Ok(()) => stack::order(&mut transfers, budget),
+        Discipline::Stack => {
+            transfers.assume_earliest_takes();
+            let outcome = match transfers.find_gaps(history) {
+                Ok(()) => stack::order(&mut transfers, budget),
+                Err(places) => Outcome::Violation(places),
+            };
+            match outcome {
+                Outcome::Linearizable(_) if !transfers.lost.is_empty() => {
+                    stack_with_pending_takes::decide(&transfers, history, budget)?
+                }
+                outcome => outcome,
+            }
+        }
+        Discipline::Least => priority_queue::decide(object, history, &transfers, budget)?,
     };
-    match outcome {
-        Outcome::Violation(_) if transfers.is_partial => None,
-        Outcome::Linearizable(order) if discipline == Discipline::Stack => {
-            if let Some(order) = transfers.with_lost_takes(history, order) {
-                return Some(Outcome::Linearizable(order));
-            }
-            match stack_with_pending_takes::order(&transfers, history, budget) {
-                Ok(order) => order.map(Outcome::Linearizable),
-                Err(reason) => Some(Outcome::Unknown(reason)),
-            }
-        }
-        outcome => Some(outcome),
-    }
+    (!transfers.is_partial || !matches!(outcome, Outcome::Violation(_))).then_some(outcome)
 }
 
 impl Transfers {
     /// Collects the operations. Returns `None` if an element is put twice, or if a take returned but its
     /// element is unknown. Returns operations that contradict each other as an error.
-    fn new(
-        object: &dyn Untyped,
-        history: &[Entry<u32>],
-        members: &[u32],
-    ) -> Option<Result<Transfers, Vec<u32>>> {
+    fn new(history: &[Entry<u32>], operations: &[Placed]) -> Option<Result<Transfers, Vec<u32>>> {
         let mut transfers = Transfers::default();
         let mut numbers: FxHashMap<u32, usize> = FxHashMap::default();
         let mut takes = Vec::new();
-        for &place in members {
+        for &(place, transfer) in operations {
             let entry = &history[place as usize];
-            match object.transfer(entry.operation)? {
+            match transfer {
                 Transfer::Put(element) => {
                     let next = transfers.elements.len();
                     if numbers.insert(element, next).is_some() {

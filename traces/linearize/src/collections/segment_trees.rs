@@ -1,5 +1,7 @@
 //! Two segment trees over a list of positions. Both answer questions about a range in O(log n).
 
+use std::ops::Range;
+
 /// A list of numbers that returns the minimum of a range.
 #[derive(Debug)]
 pub(super) struct MinimumTree {
@@ -28,10 +30,10 @@ impl MinimumTree {
         }
     }
 
-    /// Returns the minimum between two positions, both included.
-    pub(super) fn within(&self, from: usize, to: usize) -> u64 {
+    /// Returns the minimum at these positions, or `u64::MAX` if there are none.
+    pub(super) fn within(&self, places: Range<usize>) -> u64 {
         let count = self.tree.len() / 2;
-        let (mut from, mut behind) = (from + count, to + count + 1);
+        let (mut from, mut behind) = (places.start + count, places.end + count);
         let mut least = u64::MAX;
         while from < behind {
             if from % 2 == 1 {
@@ -168,7 +170,7 @@ mod tests {
                 least.set(place, row[place]);
                 let from = rng.usize(..row.len());
                 let to = rng.usize(from..row.len());
-                assert_eq!(Some(least.within(from, to)), row[from..=to].iter().copied().min());
+                assert_eq!(Some(least.within(from..to + 1)), row[from..=to].iter().copied().min());
             }
         }
     }

@@ -221,7 +221,7 @@ impl Stack<'_> {
         if part.is_empty {
             return None;
         }
-        let stored = self.stored.within(part.first as usize, part.last as usize);
+        let stored = self.stored.within(part.first as usize..part.last as usize + 1);
         let wanted = self.elements[part.last as usize].wanted;
         let is_here = |element: u32| self.part_of[element as usize] == part.number;
         while let Some(&element) = part.waiting.last() {

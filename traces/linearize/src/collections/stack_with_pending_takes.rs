@@ -1,20 +1,15 @@
 //! An engine for stacks whose operations have an order only if pending takes removed some elements.
 //!
-//! An element is *idle* if no operation is known to have taken it. At first, the engine assumes that no idle
-//! element was taken. If there is no order under this assumption, some idle elements lie on top of elements
-//! that are taken later, so pending takes must have removed these idle elements. `stack.rs` explains the two
-//! steps by which an order is found: elements are separated into two groups, or one element is put at the
-//! bottom. Pending takes can make both steps possible, under one condition each:
+//! An element is *idle* if no operation is known to have taken it. At first, the engine lets pending takes remove only
+//! the idle elements that every order has to remove (`stack_deadlines.rs`). If that gives no order, some idle elements
+//! still lie on top of elements that are taken later. `stack.rs` explains the two steps by which an order is found:
+//! elements are separated into two groups, or one element is put at the bottom. Pending takes can make both steps
+//! possible, under one condition each:
 //!
 //! - To separate the elements at a time t, pending takes must have removed all idle elements that are stored
 //!   before t, and must have done so by t.
 //! - To put an element at the bottom, pending takes must have removed all idle elements by the time at which
 //!   the take of this element returned.
-//!
-//! In this way, idle elements get deadlines by which pending takes must remove them. The pending take that
-//! was called first removes the idle element with the earliest deadline, the second take removes the next
-//! one, and so on. If a take comes too late for its deadline, no other distribution of the takes meets all
-//! deadlines either.
 //!
 //! If there are several ways to make a step possible, the engine chooses one that needs few takes. That is
 //! only a guess, with which the engine may miss an order. If it finds none, another engine therefore has to
@@ -23,44 +18,62 @@
 use base::sort::SharedSort;
 use rustc_hash::FxHashMap;
 
+use super::lost_takes::Removals;
+use super::presence::Presence;
 use super::stack::{Stuck, between_gaps};
+use super::stack_deadlines::deadlines;
 use super::{Element, Transfers};
 use crate::common::budget::{Budget, Reason};
 use crate::common::history::{Entry, PENDING};
+use crate::common::outcome::Outcome;
 
 /// Maximum number of deadlines ([`Way`]) that are tried to find an order for one part of the elements.
 /// Deadlines that need fewer pending takes are tried first.
 const MOST_WAYS: usize = 64;
 
-/// Returns an order of all operations, or `None` if the engine finds no order in which pending takes remove
-/// the elements that have to be removed.
-pub(super) fn order(
+/// Returns the verdict, or `None` if the engine finds no order although the pending takes seem to be enough.
+pub(super) fn decide(
     transfers: &Transfers,
     history: &[Entry<u32>],
     budget: &Budget<'_>,
-) -> Result<Option<Vec<u32>>, Reason> {
-    let Some(gaps) = gaps(transfers, history) else { return Ok(None) };
-    let mut takes = &transfers.lost[..];
-    let mut left = transfers.elements.clone();
-    left.iter_mut().filter(|element| element.is_idle()).for_each(|idle| idle.wanted = PENDING);
-    let mut order = Vec::with_capacity(history.len());
-    for empties in gaps.chunk_by(|one, other| one.0 == other.0) {
-        let gap = empties[0].0;
-        let is_before = |element: &mut Element| {
-            element.wanted <= gap || element.is_idle() && element.stored < gap
-        };
-        // At the time `gap`, an operation found the stack empty. All elements that were stored earlier must
-        // therefore have been taken by then.
-        let elements: Vec<Element> = left.extract_if(.., is_before).collect();
-        let idle = elements.iter().filter(|element| element.is_idle());
-        let by = idle.map(|idle| (idle.put, gap)).collect();
-        let Some(sorted) = (Room { elements, by, takes }).sort(budget)? else { return Ok(None) };
-        takes = &takes[sorted.1..];
-        order.extend(sorted.0);
-        order.extend(empties.iter().map(|&(_, place)| place));
+) -> Option<Outcome> {
+    let deadlines = deadlines(transfers, history);
+    let removals = Removals::new(&transfers.lost, deadlines.clone());
+    if let Err(put) = removals.assign(&mut transfers.elements.clone()) {
+        return Some(Outcome::Violation(vec![put]));
     }
-    let room = Room { elements: left, by: FxHashMap::default(), takes };
-    Ok(room.sort(budget)?.map(|(sorted, _)| [order, sorted].concat()))
+    let gaps = gaps(transfers, history)?;
+    match order(transfers, &gaps, &deadlines.into_iter().collect(), budget) {
+        Ok(order) => order.map(Outcome::Linearizable),
+        Err(reason) => Some(Outcome::Unknown(reason)),
+    }
+}
+
+/// Orders the elements before each gap, and then those behind the last. `deadlines` has one for each idle element.
+fn order(
+    transfers: &Transfers,
+    gaps: &[(u64, u32)],
+    deadlines: &FxHashMap<u32, u64>,
+    budget: &Budget<'_>,
+) -> Result<Option<Vec<u32>>, Reason> {
+    // An idle element belongs before a gap if it is stored earlier, because the stack is empty there.
+    let first_gap = |one: &Element| if one.is_idle() { one.stored + 1 } else { one.wanted };
+    let mut all = transfers.elements.clone();
+    all.iter_mut().filter(|element| element.is_idle()).for_each(|idle| idle.wanted = PENDING);
+    all.sort_by_number(first_gap);
+    let (mut left, mut takes, mut order) = (&mut all[..], &transfers.lost[..], Vec::new());
+    for empties in gaps.chunk_by(|one, other| one.0 == other.0).chain([&[][..]]) {
+        let gap = empties.first().map_or(PENDING, |(gap, _)| *gap);
+        let elements;
+        (elements, left) = left.split_at_mut(left.partition_point(|one| first_gap(one) <= gap));
+        let idle = elements.iter().filter(|element| element.is_idle());
+        let by = idle.map(|idle| (idle.put, deadlines[&idle.put].min(gap)));
+        let mut removals = Removals::new(takes, by.collect());
+        let Some(sorted) = sort(elements, &mut removals, budget)? else { return Ok(None) };
+        takes = removals.unused();
+        order.extend(sorted.into_iter().chain(empties.iter().map(|&(_, place)| place)));
+    }
+    Ok(Some(order))
 }
 
 /// Finds a *gap* for every operation that found nothing: a time at which no element is known to be present.
@@ -69,28 +82,17 @@ pub(super) fn order(
 /// takes. The function therefore prefers a gap before which few such elements are stored, and enough pending
 /// takes were called.
 fn gaps(transfers: &Transfers, history: &[Entry<u32>]) -> Option<Vec<(u64, u32)>> {
-    let (idle, mut known): (Vec<&Element>, Vec<&Element>) =
+    let (idle, known): (Vec<&Element>, Vec<&Element>) =
         transfers.elements.iter().partition(|element| element.is_idle());
-    known.retain(|element| element.stored < element.wanted);
-    known.sort_by_number(|element| element.stored);
-    // Times at which some element is present, as open intervals that do not overlap.
-    let mut busy: Vec<(u64, u64)> = Vec::new();
-    for element in known {
-        match busy.last_mut() {
-            Some((_, until)) if element.stored < *until => *until = element.wanted.max(*until),
-            _ => busy.push((element.stored, element.wanted)),
-        }
-    }
-    let is_free = |time: u64| {
-        let before = busy.partition_point(|&(from, _)| from < time);
-        before == 0 || busy[before - 1].1 <= time
-    };
+    let mut present = Presence::default();
+    known.iter().for_each(|element| present.add(element.stored, element.wanted));
+    let is_free = |time: u64| present.first_gap(time) == time;
     let mut stored: Vec<u64> = idle.iter().map(|element| element.stored).collect();
     stored.sort_unstable();
     // Times that are tried as gaps, at which pending takes must have emptied the stack. Only the last moment
     // before another element is stored is tried: earlier, pending takes had to remove the same elements, but
     // fewer of these takes had been called.
-    let mut times: Vec<u64> = stored.iter().copied().chain(busy.iter().map(|b| b.0)).collect();
+    let mut times: Vec<u64> = stored.iter().copied().chain(present.beginnings()).collect();
     times.sort_unstable();
     let cost = |time: u64| {
         let forced = stored.partition_point(|&at| at < time);
@@ -109,83 +111,33 @@ fn gaps(transfers: &Transfers, history: &[Entry<u32>]) -> Option<Vec<(u64, u32)>
     Some(gaps)
 }
 
-/// Elements that are ordered together, and the pending takes that can remove some of them.
-struct Room<'a> {
-    elements: Vec<Element>,
-    /// Deadlines by which pending takes must remove elements. Each key is the index of the element's put in
-    /// the history.
-    by: FxHashMap<u32, u64>,
-    /// Pending takes as pairs of the time of the call and the index in the history, in the order of the
-    /// calls.
-    takes: &'a [(u64, u32)],
+/// Returns the operations on the elements in a valid order, or `None` if not enough pending takes were called in time.
+fn sort(
+    elements: &mut [Element],
+    removals: &mut Removals<'_>,
+    budget: &Budget<'_>,
+) -> Result<Option<Vec<u32>>, Reason> {
+    while removals.assign(elements).is_ok() {
+        elements.sort_by_number(|element| element.wanted);
+        let parts = match between_gaps(elements, true, budget) {
+            Ok(order) => return Ok(Some(order)),
+            Err(Stuck::Limit(reason)) => return Err(reason),
+            Err(Stuck::Parts(parts)) => parts,
+        };
+        if !parts.iter().all(|part| make_room(part.iter().map(|&one| elements[one]), removals)) {
+            break;
+        }
+    }
+    Ok(None)
 }
 
-impl Room<'_> {
-    /// Returns the operations on the elements in a valid order, and the number of pending takes among them.
-    /// Returns `None` if not enough pending takes were called in time.
-    fn sort(mut self, budget: &Budget<'_>) -> Result<Option<(Vec<u32>, usize)>, Reason> {
-        loop {
-            if !self.assign_takes() {
-                return Ok(None);
-            }
-            self.elements.sort_by_number(|element| element.wanted);
-            match between_gaps(&self.elements, true, budget) {
-                Ok(order) => return Ok(Some((order, self.by.len()))),
-                Err(Stuck::Limit(reason)) => return Err(reason),
-                Err(Stuck::Parts(parts)) => {
-                    if !parts.iter().all(|part| self.make_room(part)) {
-                        return Ok(None);
-                    }
-                }
-            }
-        }
-    }
-
-    /// Assigns pending takes to the elements in `by`: the take that was called first to the element with the
-    /// earliest deadline, and so on. Returns whether there are enough takes, and each of them was called by
-    /// the deadline of its element.
-    fn assign_takes(&mut self) -> bool {
-        let by = &self.by;
-        let idle = self.elements.iter_mut().filter(|element| by.contains_key(&element.put));
-        let mut idle: Vec<&mut Element> = idle.collect();
-        idle.sort_cold_by_key(|idle| (by[&idle.put], idle.stored));
-        let is_enough = idle.len() <= self.takes.len();
-        is_enough
-            && idle.into_iter().zip(self.takes).all(|(idle, &(call, take))| {
-                idle.take = take;
-                idle.wanted = idle.called.max(call);
-                idle.wanted <= by[&idle.put]
-            })
-    }
-
-    /// Whether enough pending takes were called in time to meet all deadlines in `by`.
-    fn is_enough(&self, by: &FxHashMap<u32, u64>) -> bool {
-        let mut times: Vec<u64> = by.values().copied().collect();
-        times.sort_unstable();
-        times.len() <= self.takes.len()
-            && times.iter().zip(self.takes).all(|(&by, &(call, _))| call <= by)
-    }
-
-    /// Sets earlier deadlines by which pending takes have to remove elements of `part`, for which no order
-    /// was found. The next attempt to find an order then cannot fail in the same way. Returns whether there
-    /// are enough pending takes for these deadlines.
-    fn make_room(&mut self, part: &[usize]) -> bool {
-        let part = part.iter().map(|&element| self.elements[element]);
-        let (idle, known): (Vec<Element>, Vec<Element>) =
-            part.partition(|element| element.is_idle());
-        for way in ways(&idle, known).into_iter().take(MOST_WAYS) {
-            let mut by = self.by.clone();
-            for idle in idle.iter().filter(|idle| idle.stored < way.stored_before) {
-                let by = by.entry(idle.put).or_insert(PENDING);
-                *by = way.by.min(*by);
-            }
-            if self.is_enough(&by) {
-                self.by = by;
-                return true;
-            }
-        }
-        false
-    }
+/// Demands earlier removals among elements that have no order, so that the next attempt cannot fail in the same way.
+/// Returns whether there are enough pending takes for that.
+fn make_room(part: impl Iterator<Item = Element>, removals: &mut Removals<'_>) -> bool {
+    let (idle, known): (Vec<Element>, Vec<Element>) = part.partition(|element| element.is_idle());
+    ways(&idle, known).into_iter().take(MOST_WAYS).any(|way| {
+        removals.demand(idle.iter().filter(|idle| idle.stored < way.stored_before), way.by)
+    })
 }
 
 /// A deadline that may allow an order: by the time `by`, pending takes must have removed all elements that

@@ -96,6 +96,12 @@ pub trait Object: Sync {
         None
     }
 
+    /// The priority of the element that the operation puts. Only for the discipline [`Least`](Discipline::Least).
+    /// Different elements must have different priorities.
+    fn priority(&self, _put: &Self::Operation) -> Option<i64> {
+        None
+    }
+
     /// The words of the text that every key holds at first. Only for objects whose operations can be seen as
     /// [`Edit`]s.
     fn initial_words(&self) -> Option<&[u32]> {

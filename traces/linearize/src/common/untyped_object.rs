@@ -63,6 +63,11 @@ pub trait Untyped: Sync {
         None
     }
 
+    /// See [`Object::priority`].
+    fn priority(&self, _put: u32) -> Option<i64> {
+        None
+    }
+
     /// See [`Object::growth`].
     fn growth(&self, _operation: u32) -> Option<Growth<'_>> {
         None
@@ -285,6 +290,10 @@ impl<T: Object> Untyped for Typed<'_, T> {
 
     fn transfer(&self, operation: u32) -> Option<Transfer> {
         self.object.transfer(self.operation(operation))
+    }
+
+    fn priority(&self, put: u32) -> Option<i64> {
+        self.object.priority(self.operation(put))
     }
 
     fn growth(&self, operation: u32) -> Option<Growth<'_>> {
