@@ -208,6 +208,25 @@ fn long_chains_of_steps_change_no_verdict() {
     }
 }
 
+/// The appends return in the reverse order of their effects, which a search by returns tries after millions of others.
+#[test]
+fn an_order_that_follows_the_calls_is_found_soon() {
+    let appends = (0..12).map(|index| {
+        json!({"process": index, "type": "ok", "f": "append", "value": index, "invoke": index, "return": 100 - index})
+    });
+    let entries = Vec::from_iter(0..12);
+    let read = json!({"process": 12, "type": "ok", "f": "read", "value": entries, "invoke": 200, "return": 201});
+    let history = formats::read(source(appends.chain([read])), &Options::default()).unwrap();
+    let options = JudgeOptions {
+        level: Level::Linearizable,
+        limits: &Limits { steps: Some(10_000), ..Limits::default() },
+        core_time: Duration::ZERO,
+        weaker_time: Duration::ZERO,
+        attention: &Attention::default(),
+    };
+    assert_eq!(by_model::<Log>(&history, &options).is_explained(), Some(true));
+}
+
 #[test]
 fn the_lines_of_the_kit_for_go_are_read_as_all_others_are() {
     let numbers =

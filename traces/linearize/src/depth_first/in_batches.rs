@@ -3,6 +3,9 @@
 //! The searches of many parts run side by side. Each goes on until it needs an unknown step, and then all ask together.
 //! A search that gets on well also asks for a *chain*: the steps that it will try next if none of them is refused.
 //!
+//! A search tries operations in the order of their returns. If a part turns out to be hard, a second search joins it that
+//! tries them in the order of their calls, because either can take many times as long as the other.
+//!
 //! Such an object says nothing about its operations, so three rules prune by the steps alone:
 //!
 //! - Of equal operations that can be taken, only the one that returns first is tried.
@@ -32,6 +35,18 @@ const LONGEST_CHAIN: u32 = 64;
 /// Number of steps after which a search gives way, so that a hard part does not hide the violation in an easy one.
 const TURN: u32 = 1024;
 
+/// Number of steps for each operation after which a part gets its second search. An easy part needs a few.
+const HARD_STEPS: usize = 32;
+
+/// One search for the order of a part.
+struct Attempt<'a> {
+    part: usize,
+    search: Search<'a>,
+    is_by_call: bool,
+    /// Number of steps after which the second search begins; `None` if that has happened.
+    patience: Option<usize>,
+}
+
 /// Passes the index and the outcome of each part to `tell`, up to the first violation or limit.
 pub(crate) fn search(
     object: &dyn Untyped,
@@ -46,30 +61,38 @@ pub(crate) fn search(
     let mut running = Vec::new();
     let mut chooser =
         Chooser { remote, wanted: Vec::new(), candidates: Vec::new(), seen: FxHashSet::default() };
+    let attempt = |relaxed: &Relaxed<'_>, part: usize, is_by_call: bool| Attempt {
+        part,
+        search: Search::new(object, &relaxed.history, &parts[part]),
+        is_by_call,
+        patience: (!is_by_call).then(|| HARD_STEPS * parts[part].len()),
+    };
     while !running.is_empty() || !waiting.is_empty() {
-        let starting = waiting.by_ref().take(MOST_SEARCHES - running.len());
-        running.extend(
-            starting.map(|part| (part, Search::new(object, &relaxed.history, &parts[part]))),
-        );
+        let starting = waiting.by_ref().take(MOST_SEARCHES.saturating_sub(running.len()));
+        running.extend(starting.map(|part| attempt(&relaxed, part, false)));
         let mut index = 0;
-        while let Some((part, search)) = running.get_mut(index) {
-            match chooser.take_turn(search, budget) {
-                Poll::Pending => index += 1,
+        while let Some(own) = running.get_mut(index) {
+            let part = own.part;
+            match chooser.take_turn(own, budget) {
+                Poll::Pending => {
+                    let is_hard = own.patience.take_if(|left| *left == 0).is_some();
+                    running.extend(is_hard.then(|| attempt(&relaxed, part, true)));
+                    index += 1;
+                }
                 Poll::Ready(Outcome::Linearizable(order)) => {
-                    match relaxed.complete(object, &parts[*part], order) {
-                        Some(order) => {
-                            tell(running.swap_remove(index).0, Outcome::Linearizable(order))
-                        }
-                        None => *search = Search::new(object, &relaxed.history, &parts[*part]),
+                    running.retain(|other| other.part != part);
+                    match relaxed.complete(object, &parts[part], order) {
+                        Some(order) => tell(part, Outcome::Linearizable(order)),
+                        None => running.push(attempt(&relaxed, part, false)),
                     }
                 }
-                Poll::Ready(last) => return tell(*part, last),
+                Poll::Ready(last) => return tell(part, last),
             }
         }
-        if let Some((part, _)) = running.first()
+        if let Some(first) = running.first()
             && let Err(reason) = chooser.ask(budget)
         {
-            return tell(*part, Outcome::Unknown(reason));
+            return tell(first.part, Outcome::Unknown(reason));
         }
     }
 }
@@ -84,12 +107,18 @@ struct Chooser<'a> {
 }
 
 impl Chooser<'_> {
-    fn take_turn(&mut self, search: &mut Search<'_>, budget: &Budget<'_>) -> Poll<Outcome> {
+    fn take_turn(&mut self, attempt: &mut Attempt<'_>, budget: &Budget<'_>) -> Poll<Outcome> {
+        let Attempt { search, is_by_call, patience, .. } = attempt;
         let (mut steps, before) = (0, search.farthest);
         search.advance(&mut budget.allowance(u64::MAX), |search, at| {
             steps += 1;
             let ahead = (search.farthest - before).saturating_mul(2).min(LONGEST_CHAIN);
-            if steps > TURN { Poll::Pending } else { self.next(search, at, ahead) }
+            if steps > TURN {
+                return Poll::Pending;
+            }
+            *patience = patience.map(|left| left.saturating_sub(1));
+            self.find_candidates(search, at, *is_by_call);
+            self.next(search, at, ahead)
         })
     }
 
@@ -100,7 +129,6 @@ impl Chooser<'_> {
 
     /// Like [`Search::next`], but has no result yet if it needs an unknown step. It then asks `ahead` steps more.
     fn next(&mut self, search: &Search<'_>, at: Position, ahead: u32) -> Poll<Option<Choice>> {
-        self.find_candidates(search, at);
         let is_pending = |operation: u32| search.end[operation as usize] == PENDING;
         let before_pending = search.stack.last().filter(|last| is_pending(last.operation));
         let mut first_unknown = None;
@@ -145,9 +173,13 @@ impl Chooser<'_> {
         answer
     }
 
-    /// Lists the operations that are left to try, in the order of their returns.
-    fn find_candidates(&mut self, search: &Search<'_>, at: Position) {
-        let rank = |operation: u32| (search.end[operation as usize], operation);
+    /// Lists the operations that are left to try, in the order of their returns or calls. Pending ones come last.
+    fn find_candidates(&mut self, search: &Search<'_>, at: Position, is_by_call: bool) {
+        let by_end = |operation: u32| (search.end[operation as usize], operation);
+        let rank = |operation: u32| match by_end(operation) {
+            (end, _) if is_by_call && end != PENDING => (0, operation),
+            rank => rank,
+        };
         let deadline = search.end[search.by_end[at.first as usize] as usize];
         self.candidates.clear();
         let mut operation = search.calls.first();
@@ -155,12 +187,15 @@ impl Chooser<'_> {
             self.candidates.push(operation);
             operation = search.calls.after(operation);
         }
-        self.candidates.sort_by_key(|&operation| rank(operation));
+        self.candidates.sort_by_key(|&operation| by_end(operation));
         self.seen.clear();
         self.candidates.retain(|&operation| {
             self.seen.insert(search.operations[operation as usize])
                 && Some(rank(operation)) > at.tried.map(rank)
         });
+        if is_by_call {
+            self.candidates.sort_by_key(|&operation| rank(operation));
+        }
     }
 }
 
