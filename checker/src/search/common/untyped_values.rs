@@ -35,6 +35,11 @@ pub(crate) fn opened<T: 'static>(value: &Opaque) -> &T {
     value.downcast_ref().expect(MADE_ITSELF)
 }
 
+/// Like [`opened`], to change the value.
+pub(crate) fn opened_mut<T: 'static>(value: &mut Opaque) -> &mut T {
+    value.downcast_mut().expect(MADE_ITSELF)
+}
+
 const MADE_ITSELF: &str = "a model receives only values that it has made itself";
 
 /// A shared value whose type is hidden, but which can be compared and hashed. Its `Hash` writes only a short

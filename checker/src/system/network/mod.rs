@@ -192,7 +192,7 @@ impl<M: Clone + Ord> Network<M> {
     }
 
     /// Removes one copy of a message. Returns false if this message cannot arrive next.
-    pub(super) fn take(&mut self, taken: &Envelope<M>) -> bool {
+    pub(crate) fn take(&mut self, taken: &Envelope<M>) -> bool {
         match self {
             Network::Unordered(envelopes) => {
                 let Ok(index) = envelopes.binary_search_by(|(known, _)| known.cmp(taken)) else {

@@ -13,15 +13,8 @@ use crate::search::spaces::Sink;
 use crate::search::visited::{Key, place, sum};
 
 impl Worker<'_> {
-    /// Evaluates the properties in `among`, and returns those that are shown: an `always` that is violated,
-    /// or a `sometimes` that is satisfied.
-    pub(super) fn shown(&self, among: Set, evidence: &Evidence<'_>) -> Set {
-        let shown = members(among).filter(|property| self.machine.shows(*property, evidence));
-        shown.fold(0, |set, property| set | 1 << property)
-    }
-
     pub(super) fn shown_by_local(&self, slot: usize, local: &Part) -> Set {
-        self.shown(self.space.readers.local, &Evidence::Local(slot, local))
+        self.space.shown(self.space.readers.local, &Evidence::Local(slot, local))
     }
 
     /// Returns the properties that a history shows. All threads share the result, because evaluating a property on a
@@ -31,7 +24,8 @@ impl Worker<'_> {
         if let Some(known) = histories.shown(history) {
             return space.set(known);
         }
-        let shown = self.shown(space.readers.history, &Evidence::History(&space.history(history)));
+        let shown =
+            self.space.shown(space.readers.history, &Evidence::History(&space.history(history)));
         histories.set_shown(history, space.number_of(shown));
         shown
     }
@@ -45,7 +39,7 @@ impl Worker<'_> {
         let tables = &self.space.tables;
         let (a, b) = (tables.locals.item(first).0, tables.locals.item(second).0);
         let pair = Evidence::Pair((a.0, &a.1), (b.0, &b.1));
-        let set = self.shown(self.space.readers.pair, &pair);
+        let set = self.space.shown(self.space.readers.pair, &pair);
         self.compare_shown(&[(Kind::Local, first), (Kind::Local, second)], set);
         self.pairs.insert(first, second, self.space.number_of(set));
         set
@@ -58,7 +52,7 @@ impl Worker<'_> {
         let tables = &self.space.tables;
         let (placed, aux) = (tables.locals.item(local).0, self.space.history(history));
         let both = Evidence::LocalAndHistory(placed.0, &placed.1, &aux);
-        let set = self.shown(self.space.readers.both, &both);
+        let set = self.space.shown(self.space.readers.both, &both);
         self.compare_shown(&[(Kind::Local, local), (Kind::History, history)], set);
         self.locals_and_histories.insert(local, history, self.space.number_of(set));
         set
@@ -72,7 +66,7 @@ impl Worker<'_> {
         let known = self.space.together.number(SmallVec::from(locals), |locals| {
             let locals: Vec<_> = locals.iter().map(|n| &tables.locals.item(*n).0.1).collect();
             self.compare_declared(self.space.readers.locals, row);
-            self.shown(self.space.readers.locals, &Evidence::Locals(&locals))
+            self.space.shown(self.space.readers.locals, &Evidence::Locals(&locals))
         });
         self.space.together.item(known).1
     }
@@ -161,8 +155,8 @@ impl Worker<'_> {
             if may_leave_out {
                 self.witnesses.note(row, locals, (!has_tester).then_some(recorded));
             }
-            let whole = self.space.decode(row);
-            set |= self.shown(state, &Evidence::State(&whole));
+            let whole = Evidence::State(self.whole_states.of(self.space, row));
+            set |= self.space.shown(state, &whole);
         }
         set
     }
@@ -194,6 +188,13 @@ impl Worker<'_> {
 }
 
 impl Interned<'_> {
+    /// Evaluates the properties in `among`, and returns those that are shown: an `always` that is violated,
+    /// or a `sometimes` that is satisfied.
+    pub(super) fn shown(&self, among: Set, evidence: &Evidence<'_>) -> Set {
+        let shown = members(among).filter(|property| self.machine.shows(*property, evidence));
+        shown.fold(0, |set, property| set | 1 << property)
+    }
+
     /// Returns the set of properties that has this number in the table of sets.
     pub(super) fn set(&self, number: Number) -> Set {
         // Number 0 stands for the empty set, which is by far the most frequent one and is not in the table.

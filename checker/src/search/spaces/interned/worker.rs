@@ -10,6 +10,7 @@ use super::Interned;
 use super::machines::actor_system_interface::{Machine, Number, Rules};
 use super::property_bitsets::{Readers, Set, members};
 use super::renamed_hashes::{Form, Images};
+use super::rows::whole_states::WholeStates;
 use super::rows::wide_row::Wide;
 use super::tables::equal_components::Record;
 use super::tables::growing_list::ListView;
@@ -243,6 +244,7 @@ pub(crate) struct Worker<'s> {
     /// the model, in a state with this history.
     pub(super) compared: Vec<bool>,
     pub(super) witnesses: Witnesses,
+    pub(super) whole_states: WholeStates,
 }
 
 /// Returns the list entry at the index `number`. Extends the list with empty entries if it is too short.
@@ -351,6 +353,7 @@ impl<'s> Worker<'s> {
             is_scout: false,
             compared: Vec::new(),
             witnesses: Witnesses::default(),
+            whole_states: WholeStates::new(shape.has_large_histories),
         }
     }
 

@@ -86,7 +86,7 @@ impl<'s> Judge<'s> {
                 let evidence =
                     Evidence::LocalAndHistory(*slot, state, space.tables.histories.whole(history));
                 self.worker.shown_by_one(*local)
-                    | self.worker.shown(space.readers.both & self.wanted, &evidence)
+                    | self.worker.space.shown(space.readers.both & self.wanted, &evidence)
             })
         };
         let all = self.shared.locals.get(set).iter().map(of_local);
@@ -128,7 +128,7 @@ impl<'s> Judge<'s> {
                     history: space.history(centre.history).into_owned(),
                     counters: space.tables.counters.item(centre.counters).0.clone(),
                 });
-                self.worker.shown(space.readers.state & self.wanted, &Evidence::State(&state))
+                self.worker.space.shown(space.readers.state & self.wanted, &Evidence::State(&state))
             });
         };
         let mut shown = 0;

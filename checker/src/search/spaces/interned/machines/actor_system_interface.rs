@@ -122,6 +122,17 @@ pub(crate) enum Piece<'a> {
     Counters(&'a Part),
 }
 
+/// A change of a whole state whose network is unordered.
+pub(crate) enum Change<'a> {
+    Local(usize, &'a Part),
+    /// Puts a copy of this message on the network.
+    Add(&'a Part),
+    /// Removes a copy of this message.
+    Remove(&'a Part),
+    History(&'a Part),
+    Counters(&'a Part),
+}
+
 /// A whole state, divided into its components: local states, messages, history, and counters of limited events (such as
 /// crashes).
 pub(crate) struct Parts {
@@ -208,6 +219,7 @@ pub(crate) trait Machine: Sync {
     fn initial(&self) -> Vec<Opaque>;
     fn take_apart(&self, state: &Opaque) -> Parts;
     fn put_together(&self, parts: Parts) -> Opaque;
+    fn change(&self, state: &mut Opaque, change: Change<'_>);
 
     /// Returns the indices of a message's sender and receiver. An index that belongs to no actor stands for a sender
     /// or receiver outside the system, such as a client.

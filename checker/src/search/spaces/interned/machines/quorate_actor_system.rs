@@ -9,11 +9,11 @@ use stateright::Model;
 use stateright::actor::{Actor, Id};
 
 use super::actor_system_interface::{
-    Break, Discipline, Effect, Event as Numbered, Evidence, Input, Machine, OwnEvent, Parts, Piece,
-    Reads, Recorded, Rules, Shape,
+    Break, Change, Discipline, Effect, Event as Numbered, Evidence, Input, Machine, OwnEvent,
+    Parts, Piece, Reads, Recorded, Rules, Shape,
 };
 use crate::fingerprint::{Fingerprint, fingerprint};
-use crate::search::common::untyped_values::{Opaque, Part, opened};
+use crate::search::common::untyped_values::{Opaque, Part, opened, opened_mut};
 use crate::system::model::reaction::{Input as HandlerInput, Reaction};
 use crate::system::network::MOST_COPIES;
 use crate::system::renaming::renamed;
@@ -140,6 +140,17 @@ impl<P: Protocol> Machine for SystemMachine<'_, P> {
             aux: parts.history.share(),
             spent: parts.counters.get::<Spent>().clone(),
         })
+    }
+
+    fn change(&self, state: &mut Opaque, change: Change<'_>) {
+        let state: &mut SystemState<P> = opened_mut(state);
+        match change {
+            Change::Local(slot, local) => state.locals[slot] = local.share(),
+            Change::Add(envelope) => state.network.send(Self::envelope(envelope).clone()),
+            Change::Remove(envelope) => _ = state.network.take(Self::envelope(envelope)),
+            Change::History(history) => state.aux = history.share(),
+            Change::Counters(spent) => state.spent.clone_from(spent.get()),
+        }
     }
 
     fn ends(&self, envelope: &Part) -> (usize, usize) {

@@ -20,11 +20,11 @@ use stateright::actor::{
 use stateright::{Expectation, Model};
 
 use super::actor_system_interface::{
-    Discipline, Effect, Event, Evidence, Input, Machine, OwnEvent, Parts, Piece, Reads, Recorded,
-    Rules, Shape,
+    Change, Discipline, Effect, Event, Evidence, Input, Machine, OwnEvent, Parts, Piece, Reads,
+    Recorded, Rules, Shape,
 };
-use super::stateright_network::in_flight;
-use crate::search::common::untyped_values::{Opaque, Part, opened};
+use super::stateright_network::{add, in_flight, remove};
+use crate::search::common::untyped_values::{Opaque, Part, opened, opened_mut};
 
 /// An actor of stateright whose systems can be explored on several threads. Every actor implements this trait
 /// if its types can be shared between threads.
@@ -82,6 +82,24 @@ struct PlainLocal<A: Actor> {
     choices: Vec<(String, Vec<A::Random>)>,
     is_crashed: bool,
     storage: Option<A::Storage>,
+}
+
+impl<A: Actor> PlainLocal<A> {
+    fn timers(&self) -> Timers<A::Timer> {
+        let mut timers = Timers::new();
+        for timer in &self.timers {
+            timers.set(timer.clone());
+        }
+        timers
+    }
+
+    fn choices(&self) -> RandomChoices<A::Random> {
+        let mut choices = RandomChoices::default();
+        for (key, values) in &self.choices {
+            choices.insert(key.clone(), values.clone());
+        }
+        choices
+    }
 }
 
 /// All that a state contains besides its actors, messages and history.
@@ -185,24 +203,10 @@ where
         network: Network<A::Msg>,
         history: H,
     ) -> StateOf<A, H> {
-        let timers = |local: &&PlainLocal<A>| {
-            let mut timers = Timers::new();
-            for timer in &local.timers {
-                timers.set(timer.clone());
-            }
-            timers
-        };
-        let choices = |local: &&PlainLocal<A>| {
-            let mut choices = RandomChoices::default();
-            for (key, values) in &local.choices {
-                choices.insert(key.clone(), values.clone());
-            }
-            choices
-        };
         let locals: Vec<_> = locals.collect();
         StateOf::<A, H> {
-            timers_set: locals.iter().map(timers).collect(),
-            random_choices: locals.iter().map(choices).collect(),
+            timers_set: locals.iter().map(|local| local.timers()).collect(),
+            random_choices: locals.iter().map(|local| local.choices()).collect(),
             crashed: locals.iter().map(|local| local.is_crashed).collect(),
             history,
             network,
@@ -315,6 +319,33 @@ where
         };
         let history = parts.history.get::<H>().clone();
         Box::new(Self::of_locals(parts.locals.iter().map(Self::local), network, history))
+    }
+
+    fn change(&self, state: &mut Opaque, change: Change<'_>) {
+        let state: &mut StateOf<A, H> = opened_mut(state);
+        match change {
+            Change::Local(slot, local) => {
+                let local = Self::local(local);
+                state.actor_states[slot] = Arc::clone(&local.state);
+                // Even an empty map takes long to create, because it draws the keys of its hash function.
+                if !local.timers.is_empty() || state.timers_set[slot].iter().next().is_some() {
+                    state.timers_set[slot] = local.timers();
+                }
+                if !local.choices.is_empty() || !state.random_choices[slot].map.is_empty() {
+                    state.random_choices[slot] = local.choices();
+                }
+                state.crashed[slot] = local.is_crashed;
+                state.actor_storages[slot].clone_from(&local.storage);
+            }
+            Change::Add(envelope) => add(&mut state.network, Self::envelope(envelope).clone()),
+            Change::Remove(envelope) => remove(&mut state.network, Self::envelope(envelope)),
+            Change::History(history) => state.history.clone_from(history.get()),
+            Change::Counters(rest) => {
+                if let Network::UnorderedDuplicating(_, last) = &mut state.network {
+                    last.clone_from(&rest.get::<Rest<A::Msg>>().last);
+                }
+            }
+        }
     }
 
     fn ends(&self, envelope: &Part) -> (usize, usize) {

@@ -1,4 +1,4 @@
-//! Lists the messages in flight in a network of stateright.
+//! Lists and changes the messages in flight in a network of stateright.
 
 use std::collections::VecDeque;
 use std::hash::Hash;
@@ -26,5 +26,27 @@ pub(crate) fn in_flight<M: Clone + Eq + Hash>(
             };
             (links.iter().flat_map(link).collect(), None)
         }
+    }
+}
+
+/// Puts a copy of a message on an unordered network.
+pub(super) fn add<M: Eq + Hash>(network: &mut Network<M>, envelope: Envelope<M>) {
+    match network {
+        Network::UnorderedDuplicating(all, _) => _ = all.insert(envelope),
+        Network::UnorderedNonDuplicating(copies) => *copies.entry(envelope).or_default() += 1,
+        Network::Ordered(_) => unreachable!("the network is unordered"),
+    }
+}
+
+/// Removes a copy of a message from an unordered network.
+pub(super) fn remove<M: Eq + Hash>(network: &mut Network<M>, envelope: &Envelope<M>) {
+    match network {
+        Network::UnorderedDuplicating(all, _) => _ = all.remove(envelope),
+        Network::UnorderedNonDuplicating(copies) => {
+            if let Some((envelope, count @ 2..)) = copies.remove_entry(envelope) {
+                copies.insert(envelope, count - 1);
+            }
+        }
+        Network::Ordered(_) => unreachable!("the network is unordered"),
     }
 }

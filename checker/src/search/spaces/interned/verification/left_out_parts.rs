@@ -17,7 +17,7 @@ use crate::search::common::untyped_values::Opaque;
 use crate::search::spaces::Sink;
 use crate::search::spaces::interned::Interned;
 use crate::search::spaces::interned::machines::actor_system_interface::{Evidence, Number, Parts};
-use crate::search::spaces::interned::property_bitsets::{Set, members};
+use crate::search::spaces::interned::property_bitsets::Set;
 use crate::search::spaces::interned::rows::frontier_rows::Rows;
 use crate::search::spaces::interned::tables::equal_components::{Stored, Twin};
 use crate::search::spaces::interned::worker::Worker;
@@ -154,9 +154,8 @@ impl Interned<'_> {
     /// the state is outside the boundary. Leaves out properties that the search evaluates only once for each history
     /// or combination of local states, because they take long.
     fn results(&self, state: &Opaque) -> Option<Set> {
-        let judged = members(self.readers.state);
-        let shown =
-            judged.filter(|property| self.machine.shows(*property, &Evidence::State(state)));
-        self.machine.is_within(state).then(|| shown.fold(0, |set, property| set | 1 << property))
+        self.machine
+            .is_within(state)
+            .then(|| self.shown(self.readers.state, &Evidence::State(state)))
     }
 }
