@@ -1,6 +1,8 @@
 //! Limits on wall-clock time and on the resident memory of this process.
 
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::LazyLock;
+use std::sync::atomic::AtomicU64;
+use std::sync::atomic::Ordering::{Acquire, Relaxed, Release};
 use std::time::{Duration, Instant};
 
 /// Minimum time between two measurements of memory, because measuring is slow. A search allocates only a few
@@ -41,31 +43,38 @@ pub struct Meter {
     time: Option<Duration>,
     memory: Option<u64>,
     began: Instant,
-    /// Milliseconds after `began` until which memory counts as within its limit.
-    fits_until: AtomicU64,
 }
 
 impl Meter {
     /// Starts the clock. `memory` is in bytes.
     pub fn start(time: Option<Duration>, memory: Option<u64>) -> Meter {
-        Meter { time, memory, began: Instant::now(), fits_until: AtomicU64::new(0) }
+        Meter { time, memory, began: Instant::now() }
     }
 
     /// Returns a resource that has reached its limit.
     pub fn exceeded(&self) -> Option<Resource> {
-        let elapsed = self.began.elapsed();
-        if self.time.is_some_and(|most| elapsed >= most) {
+        let now = Instant::now();
+        if self.time.is_some_and(|most| now - self.began >= most) {
             return Some(Resource::Time);
         }
-        let most = self.memory?;
-        if elapsed.as_millis() as u64 >= self.fits_until.load(Relaxed) {
-            if resident_bytes() > most {
-                return Some(Resource::Memory);
-            }
-            self.fits_until.store((elapsed + LOOK_EVERY).as_millis() as u64, Relaxed);
-        }
-        None
+        self.memory.filter(|&most| !fits(most, now)).map(|_| Resource::Memory)
     }
+}
+
+/// Whether the resident memory is at most `most`. All meters share the last measurement, because many are short-lived.
+fn fits(most: u64, now: Instant) -> bool {
+    static ZERO: LazyLock<Instant> = LazyLock::new(Instant::now);
+    static BYTES: AtomicU64 = AtomicU64::new(0);
+    /// Milliseconds after `ZERO` until which `BYTES` counts.
+    static VALID_UNTIL: AtomicU64 = AtomicU64::new(0);
+    let now = now.saturating_duration_since(*ZERO);
+    if (now.as_millis() as u64) < VALID_UNTIL.load(Acquire) && BYTES.load(Relaxed) <= most {
+        return true;
+    }
+    let bytes = resident_bytes();
+    BYTES.store(bytes, Relaxed);
+    VALID_UNTIL.store((now + LOOK_EVERY).as_millis() as u64, Release);
+    bytes <= most
 }
 
 #[cfg(test)]

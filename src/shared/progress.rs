@@ -13,7 +13,7 @@ use registry::{CheckReport, Instance};
 
 use crate::shared::output::formatting::{bytes, rounded};
 use crate::shared::output::style::for_terminal;
-use crate::shared::runtime::memory;
+use crate::shared::runtime::{batch, memory};
 
 /// Time between two updates of the progress.
 pub const REFRESH: Duration = Duration::from_millis(100);
@@ -160,7 +160,7 @@ pub(crate) fn simulating<T>(watch: &Watch, work: impl FnOnce() -> T) -> T {
 
 /// Runs `work`, and shows a spinner with `line` meanwhile. `line` gets the elapsed time.
 fn with_spinner<T>(work: impl FnOnce() -> T, line: impl Fn(Duration) -> String + Send) -> T {
-    if !std::io::stderr().is_terminal() {
+    if batch::is_within() || !std::io::stderr().is_terminal() {
         return work();
     }
     std::thread::scope(|scope| {

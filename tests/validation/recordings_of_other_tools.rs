@@ -171,6 +171,24 @@ fn a_large_store_has_one_line_for_each_run_that_is_not_linearizable() {
     }
 }
 
+/// From the twelfth on, small recordings are checked side by side.
+#[test]
+fn each_of_many_small_recordings_has_the_report_that_it_has_alone() {
+    let texts = [GOOD_RUN, BAD_RUN, "nil-read.edn", "reads-of-empty.edn"].map(text_of);
+    let names = Vec::from_iter((10..26).map(|run| format!("runs/{run}.edn")));
+    let files = Vec::from_iter(
+        names.iter().zip(texts.iter().cycle()).map(|(name, text)| (&**name, &**text)),
+    );
+    let folder = folder(&files);
+    let together = report(folder.path(), "runs");
+    for (index, name) in names.iter().enumerate().skip(12) {
+        let (among, alone) = (&together["recordings"][index], report(folder.path(), name));
+        for field in ["file", "verdict", "operations", "core", "reason", "notes", "warnings"] {
+            assert_eq!(among[field], alone[field], "{name}: {field}");
+        }
+    }
+}
+
 #[test]
 fn a_recording_that_is_incomplete_or_ambiguous_or_empty_is_unknown() {
     let go = r#"[{"ClientId":0,"Input":{"Op":1,"Arg1":3,"Arg2":0},"Call":1,"Output":{"Ok":false},"Return":2},

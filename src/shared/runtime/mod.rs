@@ -1,5 +1,6 @@
 //! The running program, as every command sees it: its context, failures, Ctrl-C, memory and features.
 
+pub(crate) mod batch;
 pub(crate) mod command_context;
 pub mod error;
 pub mod interrupt;

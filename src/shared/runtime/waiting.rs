@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use checker::Watch;
 
 use super::error::{Failure, Kind};
-use super::interrupt;
+use super::{batch, interrupt};
 
 /// Time that any wait gets, so that a tiny limit still leads to a report.
 pub(crate) const GRACE: Duration = Duration::from_millis(500);
@@ -72,9 +72,11 @@ pub(crate) fn until<T: Send + 'static, R>(
     stop: impl Fn() -> Option<R>,
     work: impl FnOnce() -> T + Send + 'static,
 ) -> Result<T, R> {
-    // Readers recurse, and rely on a stack as large as that of the main thread.
+    if batch::is_within() {
+        return Ok(work());
+    }
     let (builder, (sender, receiver)) =
-        (std::thread::Builder::new().stack_size(8 << 20), channel());
+        (std::thread::Builder::new().stack_size(batch::STACK_BYTES), channel());
     let thread =
         builder.spawn(move || drop(sender.send(work()))).expect("the system allows a thread");
     loop {

@@ -37,7 +37,8 @@ pub(crate) struct Recording {
 
 impl Recording {
     /// Returns this history's part of the results. Without `has_json`, leaves out the report, which can be large.
-    pub(crate) fn section(&self, has_json: bool) -> Section {
+    /// Without `has_details`, leaves out the text below the headline, which takes longer than a small check.
+    pub(crate) fn section(&self, has_json: bool, has_details: bool) -> Section {
         let (history, level) = (self.judged.history(), self.judged.verdict());
         let early_end = self.missing.early_end.filter(|_| self.was_interrupted).map(str::to_owned);
         let early_end = early_end.map(|why| Verdict::unknown("whole-run", "incomplete", why));
@@ -57,8 +58,8 @@ impl Recording {
         let keeps_guarantees = self.survey.verdict().is_some_and(|one| one.exit == Exit::Holds);
         let proviso =
             if keeps_guarantees && level.exit == Exit::Violated { ABOUT_REVISIONS } else { "" };
-        let outcome =
-            Outcome::new(headline(worst), fact("values", values) + &self.details(proviso));
+        let details = has_details.then(|| fact("values", values) + &self.details(proviso));
+        let outcome = Outcome::new(headline(worst), details.unwrap_or_default());
         let mut outcome = Outcome { evidence, ..outcome }.with(Check {
             took: self.judged.elapsed(),
             ..check(worst.level, &file, Some(worst.exit))

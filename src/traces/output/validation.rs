@@ -39,6 +39,11 @@ impl Validation {
         self.judged().next().is_some() || self.logs.iter().any(|logs| !logs.reports.is_empty())
     }
 
+    /// Whether so many histories have a verdict that the report has at most a line for each.
+    pub(crate) fn is_brief(&self) -> bool {
+        self.judged().nth(MOST_IN_FULL).is_some()
+    }
+
     fn judged(&self) -> impl Iterator<Item = &Section> {
         self.histories.iter().filter(|section| section.verdict.is_some())
     }
@@ -126,7 +131,7 @@ impl Validation {
     }
 
     fn details(&self, judged: &[&Section], unread: &[LeftOut]) -> String {
-        let is_brief = judged.len() > MOST_IN_FULL;
+        let is_brief = self.is_brief();
         let holds = |one: &Section| one.outcome.exit() == Exit::Holds;
         let (in_full, in_short): (Vec<&Section>, Vec<_>) =
             judged.iter().partition(|one| judged.len() == 1 || !is_brief && !holds(one));

@@ -77,7 +77,7 @@ fn passes_alone(plan: &Plan, parts: &[RecordingFiles], time: Duration) -> (usize
             return None;
         };
         let recording = checking::check(&plan.since(began), (part, *history), false).ok()?.ok()?;
-        Some(recording.section(false).outcome.exit())
+        Some(recording.section(false, false).outcome.exit())
     };
     // A pipe cannot be read again.
     let parts = parts.iter().filter(|part| part.paths().all(Path::is_file));

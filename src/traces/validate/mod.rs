@@ -16,6 +16,7 @@ mod reasoning;
 mod result;
 mod running_model;
 mod servers;
+mod small_histories;
 mod transactions;
 #[cfg(feature = "explore")]
 pub(crate) mod uploads;
@@ -96,10 +97,18 @@ pub(crate) fn validate(plan: &Plan) -> Result<Validation, Failure> {
     let mut all = Validation::default();
     all.left_out.extend(found.skipped.iter().map(|one| LeftOut::new(&one.name, &one.reason)));
     all.errors.extend(found.errors.iter().map(|error| Failure::new(Kind::File, error.to_string())));
-    let has_reports = plan.format.is_json() || plan.args.reports.junit.is_some();
+    let has_reports = plan.format.is_json() || plan.has_junit();
     let is_in_full = has_reports || found.recordings.len() <= MOST_IN_FULL;
-    let mut unknown = None;
-    for files in &found.recordings {
+    let (mut unknown, mut ahead) = (None, None);
+    for (index, files) in found.recordings.iter().enumerate() {
+        if all.is_brief() {
+            let check = || small_histories::check(plan, &found.recordings[index..], is_in_full);
+            if let Some(section) = ahead.get_or_insert_with(|| check().into_iter()).next().flatten()
+            {
+                all.histories.push(section);
+                continue;
+            }
+        }
         match add_history(plan, files, is_in_full, &mut all) {
             Ok(failure) => unknown = unknown.or(failure),
             Err(failure) if plan.model.iter().any(|model| model.check().is_err()) => {
@@ -161,7 +170,8 @@ fn add_history(
                         return Ok(None);
                     }
                 };
-            let mut section = recording.section(plan.format.is_json());
+            let mut section =
+                recording.section(plan.format.is_json(), plan.has_junit() || !all.is_brief());
             let warning =
                 independence::warning(plan, &recording, section.outcome.exit(), began.elapsed());
             section.outcome.warnings.splice(..0, warning);

@@ -21,7 +21,7 @@ use crate::shared::args::Format;
 use crate::shared::files::ResultFile;
 use crate::shared::runtime::command_context::Context;
 use crate::shared::runtime::error::{Failure, Kind};
-use crate::shared::runtime::{memory, waiting};
+use crate::shared::runtime::{batch, memory, waiting};
 use crate::shared::telling::Teller;
 use crate::traces::args::{
     ClockArg, FailedCasArg, JudgingArgs, KeysArg, NilReadArg, PutReturnsArg,
@@ -120,6 +120,11 @@ impl Plan {
         })
     }
 
+    /// Whether a file in JUnit's format will have the whole report on each history.
+    pub(super) fn has_junit(&self) -> bool {
+        self.args.reports.junit.is_some()
+    }
+
     /// Returns a path as the user knows it.
     pub(super) fn name(&self, path: &Path) -> PathBuf {
         match path.strip_prefix(&self.hidden_folder) {
@@ -208,7 +213,7 @@ impl Plan {
     /// Starts the clock, and returns a function that says when to give up a search for a verdict that has missed its limits.
     pub(super) fn overrun(&self) -> impl Fn() -> Option<Reason> + use<> {
         let slack = self.explain_time.unwrap_or_default().saturating_add(OVERRUN_TIME);
-        let least = memory::resident() + OVERRUN_BYTES;
+        let least = if batch::is_within() { 0 } else { memory::resident() + OVERRUN_BYTES };
         let meter = Meter::start(
             self.time_limit.map(|most| most.saturating_add(slack)),
             self.memory_limit.map(|most| most.saturating_add(most / 8).max(least)),

@@ -5,7 +5,6 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use base::sort::SharedSort;
 use rustc_hash::FxHashMap;
 use tempfile::TempDir;
 
@@ -235,7 +234,7 @@ fn entries(directory: &Path) -> io::Result<Vec<PathBuf>> {
             entries.push(directory.join(name));
         }
     }
-    entries.sort_cold_by_key(PathBuf::clone);
+    entries.sort_unstable_by(|one, other| one.as_os_str().cmp(other.as_os_str()));
     Ok(entries)
 }
 

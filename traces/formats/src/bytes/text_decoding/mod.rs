@@ -20,9 +20,12 @@ use markdown_fences::FirstProse;
 /// Maximum length in bytes of a line or an EDN value, because each of them must fit into memory as a whole.
 pub(crate) const LONGEST: usize = 64 << 20;
 
-/// Minimum size of the buffer in bytes. Large enough to make system calls rare, and small enough to stay in the
+/// Usual size of the buffer in bytes. Large enough to make system calls rare, and small enough to stay in the
 /// processor's cache.
 const PIECE: usize = 256 << 10;
+
+/// Size of the buffer at the beginning of a file. Clearing a whole [`PIECE`] takes longer than checking a small history.
+const FIRST_PIECE: usize = 16 << 10;
 
 /// The byte order mark of UTF-8.
 const MARK: [u8; 3] = [0xef, 0xbb, 0xbf];
@@ -185,12 +188,13 @@ impl Input {
             reader = Box::new(Watched { reader, go_on });
         }
         let text = base::text::decoded(reader);
-        let mut input = Input::begun(Box::new(terminal_colours::Decoder::new(Box::new(text))))?;
+        let mut input =
+            Input::begun(Box::new(terminal_colours::Decoder::new(Box::new(text))), FIRST_PIECE)?;
         while input.window().len() < TAR_HEADER && input.fill()? {}
         refuse_other_content(input.window())?;
         if input.has_old_ends()? {
             let rest = OldEnds(input.rest());
-            input = Input::begun(Box::new(rest))?;
+            input = Input::begun(Box::new(rest), PIECE)?;
         }
         input.is_cut = source.is_cut;
         input.cut();
@@ -229,7 +233,7 @@ impl Input {
     pub fn converted(
         converter: impl conversion::Converter + 'static,
     ) -> Result<Input, ProblemAtLine> {
-        Input::begun(Box::new(conversion::Decoder::new(converter)))
+        Input::begun(Box::new(conversion::Decoder::new(converter)), PIECE)
     }
 
     /// Returns an input that reads the remaining text through the reader that `decoder` makes.
@@ -238,17 +242,17 @@ impl Input {
         decoder: impl FnOnce(Box<dyn Read>) -> Box<dyn Read>,
     ) -> Result<Input, ProblemAtLine> {
         let is_cut = Arc::clone(&self.is_cut);
-        let mut input = Input::begun(decoder(self.rest()))?;
+        let mut input = Input::begun(decoder(self.rest()), PIECE)?;
         input.is_cut = is_cut;
         input.cut();
         Ok(input)
     }
 
-    /// Returns an input whose window has the first bytes of `reader`.
-    fn begun(reader: Box<dyn Read>) -> Result<Input, ProblemAtLine> {
+    /// Returns an input whose window has the first bytes of `reader`, but no more than `most`.
+    fn begun(reader: Box<dyn Read>, most: usize) -> Result<Input, ProblemAtLine> {
         let mut input = Input {
             reader,
-            buffer: Vec::new(),
+            buffer: vec![0; most],
             start: 0,
             end: 0,
             is_at_end: false,
@@ -299,6 +303,10 @@ impl Input {
         if self.window().len() > LONGEST {
             return Err(Problem::TooLong { limit: LONGEST }.at(self.line()));
         }
+        if self.is_at_end {
+            self.cut();
+            return Ok(false);
+        }
         // Makes room for more bytes. If the window fills at most half of the buffer, moves the window to the
         // front of the buffer. If there is still too little room, the buffer grows.
         if self.start > 0 && self.window().len() <= self.buffer.len() / 2 {
@@ -306,7 +314,7 @@ impl Input {
             self.end -= self.start;
             self.start = 0;
         }
-        if self.buffer.len() - self.end < PIECE / 2 {
+        if self.buffer.len() - self.end < self.buffer.len().min(PIECE) / 2 {
             self.buffer.resize((self.buffer.len() * 2).max(PIECE), 0);
         }
         loop {
