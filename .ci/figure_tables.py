@@ -29,10 +29,11 @@ UNBOUNDED = {
         f"--set commands=2 {ADAPTER}",
     ],
 }
+# The mirrors that the README names.
 MIRRORS = {"raft-small": "Raft", "paxos-three-numbers": "Basic Paxos", "commit-7": "two-phase commit"}
 HISTORIES = [
     *["kv", "kv-appends", "register", "register-small", "cas-violated", "cas-20", "cas-long", "cas-pending"],
-    *["set-growing", "queue", "stack"],
+    *["set-growing", "queue", "queue-repeating", "stack"],
 ]
 
 
@@ -161,7 +162,7 @@ def tlc(runner: Runner) -> str:
 
 
 def tlc_headline(runner: Runner) -> str:
-    mirrors = tlc_report(runner)["mirrors"]
+    mirrors = [one for one in tlc_report(runner)["mirrors"] if one["name"] in MIRRORS]
     *others, last = (f"{rounded(one['time_ratio']['median'])}× for {MIRRORS[one['name']]}" for one in mirrors)
     return f"{', '.join(others)} and {last}"
 

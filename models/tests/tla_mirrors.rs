@@ -1,7 +1,8 @@
 //! Pins the counts of the mirrors in TLA+: each model still has the states that TLC found in its mirror.
 //!
 //! TLC does not run here. If a model changes, change its mirror too, run `quorate-bench --tlc JAR --only NAME`, and
-//! copy the counts into the `.cfg` file. The tests of `bench` pin the mirrors of models that only `bench` has.
+//! copy the counts into the `.cfg` file. The tests of `bench` pin the mirrors of designs, and of models that only
+//! `bench` has.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -19,7 +20,7 @@ fn check(mirror: &Mirror) -> Option<CheckReport> {
     let arguments: Vec<_> = mirror.arguments().collect();
     let ["check", protocol, "--no-symmetry", "--scope", scope, options @ ..] = &arguments[..]
     else {
-        assert_eq!(arguments[0], "workload", "{}", mirror.name);
+        assert!(arguments[0] == "workload" || arguments[1].ends_with(".py"), "{}", mirror.name);
         return None;
     };
     let bounds = options.chunks(2).map(|option| {

@@ -28,8 +28,9 @@ const KIT: &[(&str, &str)] = modules!(
     "_objects" "_options" "_patches" "_process" "_pytest_plugin" "_runner" "_sandbox" "_server" "_serving"
     "_shared" "_shown" "_validation" "_watchdog" "_designs/__init__"
     "_designs/answers" "_designs/bounds" "_designs/crash_points" "_designs/design" "_designs/handlers"
-    "_designs/history" "_designs/history_reads" "_designs/nodes" "_designs/orders" "_designs/role"
-    "_designs/serving" "_designs/step" "_designs/text" "_designs/timers" "_designs/values" "_designs/world"
+    "_designs/history" "_designs/history_reads" "_designs/nodes" "_designs/orders" "_designs/plain"
+    "_designs/reads" "_designs/role" "_designs/serving" "_designs/step" "_designs/text" "_designs/timers"
+    "_designs/values" "_designs/world"
 );
 
 const START: &str = "import sys

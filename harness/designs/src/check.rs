@@ -35,20 +35,7 @@ pub(crate) fn check(
     options: &Options,
     watch: &Watch,
 ) -> Result<(CheckReport, Findings), SearchError> {
-    let (began, mut options) = (Instant::now(), Options { coverage: true, ..options.clone() });
-    // The order of the states decides which searches for goals fit into their budgets.
-    if design.declaration.goals().next().is_some() {
-        options.threads = 1;
-    }
-    // In many designs, no crash within a handler does more than one after it. The first that does ends this attempt.
-    let mut searched = design.for_search(false);
-    let mut result = search(searched, instance, &options, watch);
-    if searched.signals.needs_crashes_within.load(Relaxed) {
-        options.limits.time = options.limits.time.map(|time| time.saturating_sub(began.elapsed()));
-        watch.renew();
-        searched = design.for_search(true);
-        result = search(searched, instance, &options, watch);
-    }
+    let (searched, result) = attempts(design, instance, options, watch);
     let code = code_of(design, instance);
     let mut checked = result.map_err(|error| explain_flood(design.declaration, code, error))?;
     guarded(|| code.finish())?;
@@ -72,6 +59,37 @@ pub(crate) fn check(
         findings.hints = guarded(|| hints(design.declaration, code, instance, &checked))?;
     }
     Ok((checked, findings))
+}
+
+/// Searches without crashes within handlers and on all threads, and begins again if the design needs otherwise. In many
+/// designs, no crash within a handler does more than one after it. Returns the design and the result of the last attempt.
+fn attempts(
+    design: &Description,
+    instance: &dyn Instance,
+    wanted: &Options,
+    watch: &Watch,
+) -> (&'static Description, Result<CheckReport, SearchError>) {
+    let (began, mut options) = (Instant::now(), Options { coverage: true, ..wanted.clone() });
+    // A question asks for a state in which a goal is undecided.
+    if !instance.questions().is_empty() {
+        options.threads = 1;
+    }
+    let mut reserves_crashes = false;
+    loop {
+        let searched = design.for_search(reserves_crashes);
+        searched.signals.is_parallel.store(options.threads != 1, Relaxed);
+        let result = search(searched, instance, &options, watch);
+        if searched.signals.needs_crashes_within.load(Relaxed) && !reserves_crashes {
+            reserves_crashes = true;
+        } else if searched.signals.needs_one_thread.load(Relaxed) {
+            options.threads = 1;
+        } else {
+            return (searched, result);
+        }
+        design.forget_prospects();
+        options.limits.time = wanted.limits.time.map(|time| time.saturating_sub(began.elapsed()));
+        watch.renew();
+    }
 }
 
 fn code_of(design: &Description, instance: &dyn Instance) -> Code {

@@ -1,14 +1,17 @@
 //! The handlers and properties of a design as pure functions, each result of which is asked for only once.
 
 use std::panic::resume_unwind;
-use std::sync::Mutex;
+use std::sync::{Mutex, PoisonError};
 
 use adapter::threads::lock;
+use crossbeam_utils::sync::{ShardedLock, ShardedLockWriteGuard};
 use rustc_hash::FxHashMap;
 use serde::{Deserialize, Serialize};
 
+use crate::declaration::{Claim, MOST};
 use crate::process::{Process, Refusal};
 use crate::values::{Key, Value};
+use crate::verdicts::{Evidence, Verdicts};
 
 /// All that the code of a design can know about a search.
 #[derive(PartialEq)]
@@ -30,9 +33,6 @@ pub(crate) struct Task<V = Value> {
 
 /// A timer that a step starts, with its shortest and longest duration in microseconds.
 pub(crate) type Started<V = Value> = (Task<V>, (i64, i64));
-
-/// A message in flight, with the indices of its sender and its receiver.
-pub(crate) type InFlight = (usize, usize, Value);
 
 /// A call of a node's handler.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -74,25 +74,12 @@ pub(crate) struct CrashPoint {
     pub(crate) only_loses_messages: bool,
 }
 
-/// The results of a property, by the values of all parts that it has ever read, and by the messages that it gets.
-#[derive(Default)]
-struct Judged {
-    parts: Vec<usize>,
-    results: FxHashMap<(Vec<Value>, Vec<InFlight>), bool>,
-}
-
-impl Judged {
-    fn key(&self, world: &[Value], messages: Option<&[InFlight]>) -> (Vec<Value>, Vec<InFlight>) {
-        (self.parts.iter().map(|part| world[*part]).collect(), messages.unwrap_or_default().into())
-    }
-}
-
 /// The results that the process has given in one setup.
 #[derive(Default)]
 struct Answers {
     outcomes: FxHashMap<(usize, Call), &'static [CallOutcome]>,
     histories: FxHashMap<(Value, Value), Result<Value, Value>>,
-    judged: FxHashMap<usize, Judged>,
+    verdicts: [Verdicts; MOST],
 }
 
 /// The one process of a design, which serves all its setups.
@@ -100,9 +87,9 @@ pub(crate) struct Interpreter {
     pub(crate) process: Process,
     /// The last failure, of which a panic can carry only the text.
     pub(crate) refusal: Option<Refusal>,
-    setups: Vec<(&'static Setup, Answers)>,
+    setups: Vec<Code>,
     /// The setup that the process has now.
-    current: Option<usize>,
+    current: Option<&'static Setup>,
 }
 
 impl Interpreter {
@@ -110,12 +97,12 @@ impl Interpreter {
         Interpreter { process, refusal: None, setups: Vec::new(), current: None }
     }
 
-    fn switch_to(&mut self, setup: usize) -> Result<(&mut Process, &mut Answers), Refusal> {
-        let (Setup { nodes, bounds, bug }, answers) = &mut self.setups[setup];
-        if self.current.replace(setup) != Some(setup) {
+    fn switch_to(&mut self, setup: &'static Setup) -> Result<&mut Process, Refusal> {
+        if !self.current.replace(setup).is_some_and(|before| std::ptr::eq(before, setup)) {
+            let Setup { nodes, bounds, bug } = setup;
             self.process.ask::<()>(("set_up", nodes, bounds, bug), "naming the nodes")?;
         }
-        Ok((&mut self.process, answers))
+        Ok(&mut self.process)
     }
 }
 
@@ -124,33 +111,45 @@ impl Interpreter {
 pub(crate) struct Code {
     pub(crate) interpreter: &'static Mutex<Interpreter>,
     pub(crate) setup: &'static Setup,
-    index: usize,
+    /// Has a lock of its own, so that threads find known answers while another one waits for the process.
+    answers: &'static ShardedLock<Answers>,
 }
 
 impl Code {
     pub(crate) fn new(interpreter: &'static Mutex<Interpreter>, setup: Setup) -> Code {
         let setups = &mut lock(interpreter).setups;
-        let index = setups.iter().position(|(known, _)| **known == setup).unwrap_or_else(|| {
-            setups.push((Box::leak(setup.into()), Answers::default()));
-            setups.len() - 1
-        });
-        Code { interpreter, setup: setups[index].0, index }
+        let known = setups.iter().copied().find(|known| *known.setup == setup);
+        known.unwrap_or_else(|| {
+            let answers = Box::leak(Box::default());
+            *setups.push_mut(Code { interpreter, setup: Box::leak(setup.into()), answers })
+        })
     }
 
-    fn with<T>(&self, work: impl FnOnce(&mut Process, &mut Answers) -> Result<T, Refusal>) -> T {
+    fn with<T>(&self, work: impl FnOnce(&mut Process) -> Result<T, Refusal>) -> T {
         let mut interpreter = lock(self.interpreter);
-        let result =
-            interpreter.switch_to(self.index).and_then(|(process, answers)| work(process, answers));
-        result.unwrap_or_else(|refusal| {
+        interpreter.switch_to(self.setup).and_then(work).unwrap_or_else(|refusal| {
             resume_unwind(Box::new(interpreter.refusal.insert(refusal).message.clone()))
         })
     }
 
+    /// Returns the answer that `find` knows, or else the one that `ask` gets and stores.
+    fn cached<T>(
+        &self,
+        find: impl Fn(&Answers) -> Option<T>,
+        ask: impl FnOnce(&mut Process) -> Result<T, Refusal>,
+    ) -> T {
+        let known = || find(&self.answers.read().unwrap_or_else(PoisonError::into_inner));
+        // Looks again, because another thread may have asked while this one waited for the process.
+        known().unwrap_or_else(|| self.with(|process| known().map_or_else(|| ask(process), Ok)))
+    }
+
+    fn answers(&self) -> ShardedLockWriteGuard<'_, Answers> {
+        self.answers.write().unwrap_or_else(PoisonError::into_inner)
+    }
+
     pub(crate) fn outcomes(&self, at: usize, call: Call) -> &'static [CallOutcome] {
-        self.with(|process, answers| {
-            if let Some(known) = answers.outcomes.get(&(at, call)) {
-                return Ok(*known);
-            }
+        let find = |answers: &Answers| answers.outcomes.get(&(at, call)).copied();
+        self.cached(find, |process| {
             let work = &format!("a step of {}", self.setup.nodes[at].0);
             let all: Vec<CallOutcome<Key>> = match call {
                 Call::Start { disk } => {
@@ -166,76 +165,62 @@ impl Code {
             }?;
             let all = all.into_iter().map(|outcome| outcome.resolved(process));
             let all = &*Box::leak(all.collect::<Result<Box<[_]>, _>>()?);
-            answers.outcomes.insert((at, call), all);
+            self.answers().outcomes.insert((at, call), all);
             Ok(all)
         })
     }
 
     /// Returns the history after some changes, or the assertion that has failed in them.
     pub(crate) fn record(&self, history: Value, changes: Value) -> Result<Value, Value> {
-        self.with(|process, answers| {
-            if let Some(known) = answers.histories.get(&(history, changes)) {
-                return Ok(*known);
-            }
+        let find = |answers: &Answers| answers.histories.get(&(history, changes)).copied();
+        self.cached(find, |process| {
             let after = match process
                 .ask(("record", &history.key, &changes.key), "a change of the history")?
             {
                 Ok(key) => Ok(process.value(&key)?),
                 Err(key) => Err(process.value(&key)?),
             };
-            answers.histories.insert((history, changes), after);
+            self.answers().histories.insert((history, changes), after);
             Ok(after)
         })
     }
 
     /// Whether some changes of a history have no further effect when they are repeated.
     pub(crate) fn is_idempotent(&self, history: Value, changes: Value) -> bool {
-        self.with(|process, _| {
+        self.with(|process| {
             process.ask(("is_idempotent", &history.key, &changes.key), "a change of the history")
         })
     }
 
-    /// Evaluates a property, by its index and name. `world` has the nodes, and then the history.
-    pub(crate) fn judge(
-        &self,
-        (property, name): (usize, &str),
-        world: &[Value],
-        messages: Option<&[InFlight]>,
-    ) -> bool {
-        self.with(|process, answers| {
-            let judged = answers.judged.entry(property).or_default();
-            if let Some(known) = judged.results.get(&judged.key(world, messages)) {
-                return Ok(*known);
-            }
-            let keys = Vec::from_iter(world.iter().map(|part| &part.key));
-            let sent = messages
-                .map(|all| Vec::from_iter(all.iter().map(|(from, to, one)| (from, to, &one.key))));
-            let (result, read): (bool, Vec<usize>) =
-                process.ask(("judge", property, keys, sent), &format!("`{name}`"))?;
-            for part in read {
-                if !judged.parts.contains(&part) {
-                    judged.parts.push(part);
-                    judged.results.clear();
-                }
-            }
-            judged.results.insert(judged.key(world, messages), result);
+    /// Evaluates a property, which comes with its index.
+    pub(crate) fn judge(&self, (index, claim): (usize, &Claim), evidence: &Evidence<'_>) -> bool {
+        let find = |answers: &Answers| answers.verdicts[index].get(evidence);
+        self.cached(find, |process| {
+            let keys = Vec::from_iter(evidence.parts.iter().map(|part| &part.key));
+            let sent = claim.reads_messages.then(|| {
+                let all = (evidence.messages)().into_iter();
+                Vec::from_iter(all.map(|(from, to, one)| (from, to, &one.key)))
+            });
+            let request = ("judge", index, keys, sent, evidence.is_divisible());
+            let (result, reads) = process.ask(request, &format!("`{}`", claim.name))?;
+            self.answers().verdicts[index].insert(evidence, reads, result);
             Ok(result)
         })
     }
 
     /// Names the attributes in which the order of a set or a dict multiplies the states so far.
     pub(crate) fn multiplying_orders(&self) -> Vec<String> {
-        self.with(|process, _| process.ask(("orders",), "the look at sets and dicts"))
+        self.with(|process| process.ask(("orders",), "the look at sets and dicts"))
     }
 
     /// Ends the search without a verdict.
     pub(crate) fn refuse(&self, reason: String) {
-        self.with(|_, _| Err(reason.into()))
+        self.with(|_| Err(reason.into()))
     }
 
     /// Refuses a design that has changed a global variable, on which any answer may depend.
     pub(crate) fn finish(&self) {
-        self.with(|process, _| process.ask(("finish",), "the look at global variables"))
+        self.with(|process| process.ask(("finish",), "the look at global variables"))
     }
 }
 

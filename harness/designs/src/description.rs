@@ -86,6 +86,11 @@ impl Description {
         }
     }
 
+    /// Forgets what searches have found out about goals, so that their order cannot influence the next one.
+    pub(crate) fn forget_prospects(&self) {
+        lock(self.memories).iter().filter_map(|(_, one)| one.upgrade()).for_each(|one| one.clear());
+    }
+
     /// Lets a report reuse what the search has found out about goals. Random runs share nothing, so that they repeat.
     fn memories(&self, variant: Variant) -> Arc<Memories> {
         if self.signals.is_sampling.load(Relaxed) {

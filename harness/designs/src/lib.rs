@@ -9,7 +9,8 @@
 //!
 //! - `process.rs` and `values.rs`: the requests to the process, and the values in its answers.
 //! - `declaration.rs`: what a design says about itself, and the bounds that follow.
-//! - `code.rs`: its handlers and properties as pure functions, each result of which is asked for once.
+//! - `code.rs`: its handlers and properties as pure functions, each result of which is asked for once. `verdicts.rs`
+//!   keeps the results of a property by what it has read.
 //! - `events.rs` and `actor.rs`: its nodes as actors, which can crash within a handler. `retries.rs` finds the messages
 //!   that they can repeat without end.
 //! - `world.rs` and `protocol.rs`: the whole as a protocol, with the clocks of the crate `adapter`. `recording.rs`
@@ -43,6 +44,7 @@ mod retries;
 mod signals;
 mod upgrade;
 mod values;
+mod verdicts;
 mod world;
 
 use std::ffi::OsString;

@@ -8,18 +8,23 @@ use checker::system::{
     Condition, Course, Environment, Event, HistoryBound, MessageTest, Property, Protocol, Purpose,
     Standing, Step, SystemState, View, Witness,
 };
+use smallvec::SmallVec;
 use stateright::actor::Id;
 
 use crate::actor::Node;
-use crate::code::{Call, Code, InFlight};
+use crate::code::{Call, Code};
 use crate::declaration::{ClaimKind, Crash, Declaration, MOST};
 use crate::events::{CRASH_WITHIN, Message, Phase, State, Timer, choice_of};
 use crate::signals::Signals;
 use crate::values::Value;
+use crate::verdicts::Evidence;
 use crate::world::World;
 
 /// The fewest nodes of a role among which a majority can do without one.
 const SMALLEST_CLUSTER: usize = 3;
+
+/// Number of nodes, with the history, that a property can read without an allocation. Larger designs are rare.
+const USUAL_PARTS: usize = 16;
 
 /// Decides whether the goal with an index can still be reached from a state.
 pub(crate) trait Prospects: Send + Sync {
@@ -52,31 +57,26 @@ impl Designed {
         &self.code.setup.nodes[node].0
     }
 
-    /// Evaluates any property. Returns `None` in a state at which it must not look.
+    /// Evaluates any property. Returns `None` after an error, while a node has no value, and in any other state at which
+    /// the property must not look.
     pub(crate) fn judge(&self, property: usize, state: &SystemState<Designed>) -> Option<bool> {
-        if !self.declaration.properties[property].reads_messages {
-            return self.judge_world(property, &state.aux, None);
-        } else if state.running().any(|(_, node)| choice_of(Some(node)).is_some()) {
-            // The message of that step has left the network, but has had no effect yet.
+        let claim = &self.declaration.properties[property];
+        // The message of such a step has left the network, but has had no effect yet.
+        let is_choosing = || state.running().any(|(_, node)| choice_of(Some(node)).is_some());
+        if state.aux.error.is_some() || claim.reads_messages && is_choosing() {
             return None;
         }
-        let messages = state.network.in_flight().into_iter();
-        let messages = messages
-            .filter_map(|one| Some((one.from.into(), one.to.into(), one.message.content()?)));
-        self.judge_world(property, &state.aux, Some(&Vec::from_iter(messages)))
-    }
-
-    /// Returns `None` after an error, and while a node has no value.
-    fn judge_world(
-        &self,
-        property: usize,
-        world: &World,
-        messages: Option<&[InFlight]>,
-    ) -> Option<bool> {
-        let parts: Vec<_> =
-            world.nodes.iter().copied().chain([Some(world.history)]).collect::<Option<_>>()?;
-        let name = &self.declaration.properties[property].name;
-        world.error.is_none().then(|| self.code.judge((property, name), &parts, messages))
+        let mut parts = SmallVec::<Value, USUAL_PARTS>::new();
+        for value in values(state) {
+            parts.push(value?);
+        }
+        parts.push(state.aux.history);
+        let messages = || {
+            let all = state.network.in_flight().into_iter();
+            all.filter_map(|one| Some((one.from.into(), one.to.into(), one.message.content()?)))
+                .collect()
+        };
+        Some(self.code.judge((property, claim), &Evidence { parts: &parts, messages: &messages }))
     }
 
     /// Guesses a leader, at which random runs aim their faults: one of several equal nodes that can no longer take the
@@ -94,16 +94,22 @@ impl Designed {
     }
 }
 
+/// Iterates over the nodes as properties see them; `None` for one that has not started yet, or is about to crash within a
+/// handler.
+pub(crate) fn values(state: &SystemState<Designed>) -> impl Iterator<Item = Option<Value>> {
+    state.locals.iter().map(|local| match local.running.as_ref().map(|running| &running.state) {
+        Some(State { phase: Phase::Crashing(_), .. }) => None,
+        Some(node) => node.value,
+        None => local.storage?.disk,
+    })
+}
+
 fn exceeded_bound(design: &Designed, world: &World) -> Option<&'static str> {
     let has_too_many = design.reserves_crashes && world.crashes > design.environment.crashes;
     world.is_impossible.then_some(IMPOSSIBLE).or(has_too_many.then_some("crashes"))
 }
 
-fn is_true_of_world<const INDEX: usize>(design: &Designed, world: &World) -> bool {
-    design.judge_world(INDEX, world, None).unwrap_or(design.is_invariant(INDEX))
-}
-
-fn is_true_of_state<const INDEX: usize>(view: &View<'_, Designed>) -> bool {
+fn is_true<const INDEX: usize>(view: &View<'_, Designed>) -> bool {
     view.protocol.judge(INDEX, view.state).unwrap_or(view.protocol.is_invariant(INDEX))
 }
 
@@ -127,8 +133,7 @@ macro_rules! for_each_index {
 /// A condition on whole states for each property.
 type Conditions = [fn(&View<'_, Designed>) -> bool; MOST];
 
-const IS_TRUE_OF_WORLD: [fn(&Designed, &World) -> bool; MOST] = for_each_index!(is_true_of_world);
-const IS_TRUE_OF_STATE: Conditions = for_each_index!(is_true_of_state);
+const IS_TRUE: Conditions = for_each_index!(is_true);
 const IS_NOT_LOST: Conditions = for_each_index!(is_not_lost);
 const IS_UNDECIDED: Conditions = for_each_index!(is_undecided);
 
@@ -148,8 +153,7 @@ impl Protocol for Designed {
         let own = self.declaration.properties.iter().enumerate().map(|(index, one)| {
             let condition = match one.kind {
                 ClaimKind::Goal => Condition::System(IS_NOT_LOST[index]),
-                _ if one.reads_messages => Condition::System(IS_TRUE_OF_STATE[index]),
-                _ => Condition::Aux(IS_TRUE_OF_WORLD[index]),
+                _ => Condition::System(IS_TRUE[index]),
             };
             match one.kind {
                 ClaimKind::Sometimes => Property::sometimes(&one.name, &one.statement, condition),

@@ -1,4 +1,4 @@
-//! Updates the [`World`] after each step: the nodes, the history, the clocks and the count of crashes.
+//! Updates the [`World`] after each step: the history, the clocks and the count of crashes.
 
 use std::borrow::Cow;
 use std::sync::Arc;
@@ -15,18 +15,10 @@ use crate::world::World;
 impl Designed {
     /// Updates the world after a step.
     pub(crate) fn record_step(&self, world: &mut Cow<'_, World>, step: &Step<'_, Self>) {
-        let value = match step.after {
-            Some(State { phase: Phase::Impossible, .. }) => return,
-            Some(State { phase: Phase::Crashing(_), .. }) => None,
-            Some(node) => node.value,
-            None => step.before.and_then(|node| node.disk),
-        };
-        let at = usize::from(step.actor);
-        if world.nodes[at] != value {
-            world.to_mut().nodes[at] = value;
-        }
-        if let Some(State { phase: Phase::Failed(error), .. }) = step.after {
-            world.to_mut().error = Some(error);
+        match step.after.map(|node| node.phase) {
+            Some(Phase::Impossible) => return,
+            Some(Phase::Failed(error)) => world.to_mut().error = Some(error),
+            _ => {}
         }
         self.record_choices(world, step);
         self.record_history(world, step);

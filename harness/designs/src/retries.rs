@@ -4,10 +4,10 @@
 //! *lasting* message stands for them, as in the acceleration of Karp and Miller. Such a loop may also deliver a lasting
 //! message again, so the replies to a retry are lasting too. All other messages keep their numbers of copies.
 
-use std::sync::{Arc, Mutex};
+use std::sync::Arc;
 
-use adapter::threads::lock;
-use rustc_hash::FxHashMap;
+use dashmap::DashMap;
+use rustc_hash::FxBuildHasher;
 
 use crate::code::{Call, CallOutcome, Code, Task};
 use crate::events::Input;
@@ -24,7 +24,7 @@ pub(crate) struct Retries {
     is_endless: Vec<bool>,
     is_ordered: bool,
     first_history: Value,
-    known: Arc<Mutex<FxHashMap<Question, Repeated>>>,
+    known: Arc<DashMap<Question, Repeated, FxBuildHasher>>,
 }
 
 /// The address of an outcome, and the lasting message that has caused it.
@@ -77,11 +77,11 @@ impl Retries {
             return Repeated::default();
         }
         let question = (std::ptr::from_ref(step).addr(), delivery);
-        if let Some(known) = lock(&self.known).get(&question) {
+        if let Some(known) = self.known.get(&question) {
             return known.clone();
         }
         let found = self.find(at, delivery, step);
-        lock(&self.known).insert(question, found.clone());
+        self.known.insert(question, found.clone());
         found
     }
 

@@ -16,6 +16,10 @@ pub(crate) struct Signals {
     pub(crate) is_sampling: AtomicBool,
     /// Whether a search without crashes within handlers has met one that matters.
     pub(crate) needs_crashes_within: AtomicBool,
+    /// Whether several threads share what they know about goals.
+    pub(crate) is_parallel: AtomicBool,
+    /// Whether such a search has met a state whose prospect can depend on the order of the states.
+    pub(crate) needs_one_thread: AtomicBool,
     /// A bit for each goal that some state has left undecided.
     pub(crate) undecided: AtomicU32,
     /// For each goal, the actions of undeclared fairness without which some state does not reach it.

@@ -26,6 +26,17 @@ pub(crate) struct Kept {
     pub(crate) namesakes: usize,
     /// Only a node has these.
     pub(crate) fields: Option<Vec<(String, String)>>,
+    /// The name and the digest of each attribute of a node.
+    pub(crate) attributes: Vec<(String, u128)>,
+    /// Whether this is a node that a property can only read as a whole.
+    pub(crate) is_indivisible: bool,
+}
+
+impl Kept {
+    /// Returns the digest of an attribute, or 0 if there is no such attribute.
+    pub(crate) fn attribute(&self, name: &str) -> u128 {
+        self.attributes.iter().find(|(known, _)| known == name).map_or(0, |(_, digest)| *digest)
+    }
 }
 
 impl PartialEq for Kept {

@@ -1,4 +1,4 @@
-//! The auxiliary variables of a design: all that its properties read, its clocks, and its count of crashes.
+//! The auxiliary variables of a design: its history, its clocks, and its count of crashes.
 
 use std::sync::Arc;
 
@@ -8,12 +8,9 @@ use serde::Serialize;
 use crate::code::Task;
 use crate::values::Value;
 
-/// The engine evaluates most properties once for each such value, and not for each state.
+/// All that a state has besides its nodes, its messages and the engine's counters.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub(crate) struct World {
-    /// `None` for a node that has not started yet, or is about to crash within a handler.
-    #[serde(skip)]
-    pub(crate) nodes: Vec<Option<Value>>,
     pub(crate) history: Value,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(crate) error: Option<Value>,
@@ -34,7 +31,6 @@ pub(crate) struct World {
 impl World {
     pub(crate) fn first(nodes: usize, history: Value, drift: Option<u8>) -> World {
         World {
-            nodes: vec![None; nodes],
             history,
             error: None,
             clocks: drift.map(|drift| Arc::new(Clocks::new(nodes, drift))),

@@ -44,7 +44,14 @@ def run(run_design):
 
 
 @pytest.mark.parametrize(
-    "name, bug", [("saga", "no-tombstone"), ("paxos", "no-promise"), ("lease_cache", "counts-from-reply")]
+    "name, bug",
+    [
+        ("saga", "no-tombstone"),
+        ("paxos", "no-promise"),
+        ("lease_cache", "counts-from-reply"),
+        ("two_phase_commit", "hasty"),
+        ("termination", "no-colour"),
+    ],
 )
 def test_an_example_has_its_bug_and_its_repair_within_the_same_bounds(run, name, bug):
     text = (EXAMPLES / f"{name}.py").read_text()

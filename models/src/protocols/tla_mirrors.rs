@@ -14,7 +14,8 @@ pub struct Mirror {
 }
 
 impl Mirror {
-    /// Returns the arguments with which `quorate` explores the same states.
+    /// Returns the arguments with which `quorate` explores the same states. The path of a design begins at the root of
+    /// the repository.
     pub fn arguments(&self) -> impl Iterator<Item = &'static str> {
         let comment = self.configuration.lines().next().unwrap_or_default();
         comment.trim_start_matches(r"\* quorate").split_whitespace()
@@ -42,10 +43,13 @@ pub static ALL: &[Mirror] = &[
     mirror!("paxos-no-purge", "BasicPaxos"),
     mirror!("commit-5", "Commit"),
     mirror!("commit-7", "Commit"),
+    mirror!("design-termination", "Termination"),
+    mirror!("design-commit", "CommitByMessages"),
 ];
 
 /// Names of the mirrors that `quorate-bench --tlc` measures by default.
-pub static MEASURED: &[&str] = &["raft-small", "paxos-three-numbers", "commit-7"];
+pub static MEASURED: &[&str] =
+    &["raft-small", "paxos-three-numbers", "commit-7", "design-termination", "design-commit"];
 
-/// Names of the smallest mirror of each module, for `--quick`.
+/// Names of the smallest mirror of each model in Rust, for `--quick`.
 pub static QUICK: &[&str] = &["raft-small", "paxos-small", "commit-5"];

@@ -100,6 +100,15 @@ fn the_table_has_a_row_for_each_module() {
 
 #[test]
 #[ignore = "slow"]
+fn thorough_searches_of_the_designs_have_the_counts_of_their_mirrors() {
+    let report =
+        report("--tlc tools.jar --only design-termination --only design-commit --runs 1", "", 0);
+    let states = [0, 1].map(|row| report["mirrors"][row]["runs"][0]["distinct_states"].clone());
+    assert_eq!(states, [481_964, 840_055]);
+}
+
+#[test]
+#[ignore = "slow"]
 fn thorough_search_of_the_larger_commit_has_the_counts_of_its_mirror() {
     let report = report("--tlc tools.jar --only commit-7 --runs 1", "", 0);
     assert_eq!(report["mirrors"][0]["runs"][0]["distinct_states"], 296_448);

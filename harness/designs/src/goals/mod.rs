@@ -2,15 +2,21 @@
 //!
 //! An action whose fairness is not declared counts both ways: a goal is lost only if it is lost with the action, and it
 //! holds only if it holds without. `search.rs` answers that question for one set of actions.
+//!
+//! The order of the states decides which searches fit into their budgets, and which actions a doubt names. Several threads
+//! therefore go on only while each goal is plainly reachable or lost. Otherwise the check begins again on one thread.
 
 mod search;
 
+use std::hash::Hash;
+use std::panic::resume_unwind;
+use std::sync::Arc;
 use std::sync::atomic::Ordering::Relaxed;
-use std::sync::{Arc, Mutex};
 
-use adapter::threads::lock;
 use checker::system::{Environment, System, SystemState};
-use rustc_hash::FxHashMap;
+use dashmap::DashMap;
+use dashmap::mapref::one::Ref;
+use rustc_hash::FxBuildHasher;
 
 use self::search::{Memory, Prospect, Search};
 use crate::actor::Node;
@@ -22,7 +28,7 @@ use crate::retries::Retries;
 type State = SystemState<Designed>;
 
 /// What earlier searches have found out, for each goal and set of actions.
-pub(crate) type Memories = Mutex<FxHashMap<(usize, Actions), Memory>>;
+pub(crate) type Memories = DashMap<(usize, Actions), Memory, FxBuildHasher>;
 
 /// The goals of a design within bounds.
 pub(crate) struct Goals {
@@ -30,7 +36,7 @@ pub(crate) struct Goals {
     fair: Actions,
     undeclared: Actions,
     /// For each set of actions, the design with these, and without faults and bounds.
-    systems: Mutex<FxHashMap<Actions, System<Designed>>>,
+    systems: DashMap<Actions, System<Designed>, FxBuildHasher>,
     memories: Arc<Memories>,
 }
 
@@ -41,7 +47,7 @@ impl Goals {
             design: design.clone(),
             fair: with(Some(true)),
             undeclared: with(None),
-            systems: Mutex::default(),
+            systems: DashMap::default(),
             memories,
         }
     }
@@ -49,9 +55,8 @@ impl Goals {
     /// Returns the prospect of a goal if these undeclared actions are fair.
     fn prospect(&self, goal: usize, state: &State, assumed: Actions) -> Prospect {
         let actions = self.fair | assumed;
-        let (mut systems, mut memories) = (lock(&self.systems), lock(&self.memories));
-        let system = systems.entry(actions).or_insert_with(|| self.system(actions));
-        let memory = memories.entry((goal, actions)).or_default();
+        let system = &*get_or_insert(&self.systems, actions, || self.system(actions));
+        let memory = &*get_or_insert(&self.memories, (goal, actions), Memory::default);
         Search { system, goal, actions, is_assumed: assumed != 0, memory }.run(state)
     }
 
@@ -111,6 +116,10 @@ impl Prospects for Goals {
             return false;
         }
         let best = self.prospect(goal, state, self.undeclared);
+        if best != Prospect::Lost && signals.is_parallel.load(Relaxed) && !signals.is_stopped() {
+            signals.needs_one_thread.store(true, Relaxed);
+            resume_unwind(Box::new("a goal needs a search on one thread"));
+        }
         if best > known {
             let needed = self.needed_actions(goal, state, relied_on, best);
             if !signals.is_stopped() {
@@ -130,6 +139,15 @@ impl Prospects for Goals {
             && self.prospect(goal, state, 0) != Prospect::Reachable
             && self.prospect(goal, state, self.undeclared) != Prospect::Lost
     }
+}
+
+/// Unlike `entry`, lets other threads read the value at the same time.
+fn get_or_insert<K: Eq + Hash, V>(
+    map: &DashMap<K, V, FxBuildHasher>,
+    key: K,
+    new: impl FnOnce() -> V,
+) -> Ref<'_, K, V> {
+    map.get(&key).unwrap_or_else(|| map.entry(key).or_insert_with(new).downgrade())
 }
 
 /// Whether a fault is yet to come. The search also reaches the state without it, and those after it.

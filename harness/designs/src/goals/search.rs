@@ -4,18 +4,19 @@
 //! kept, so most states need only one step to a state that is known.
 
 use std::collections::{BTreeMap, VecDeque};
-use std::sync::atomic::Ordering::Relaxed;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 
 use checker::fingerprint::{Fingerprint, fingerprint};
 use checker::system::{Envelope, Event, Network, System};
-use rustc_hash::{FxHashMap, FxHashSet};
+use dashmap::DashMap;
+use rustc_hash::{FxBuildHasher, FxHashMap, FxHashSet};
 use stateright::Model;
 
 use super::State;
 use crate::actor::Node;
 use crate::declaration::Actions;
 use crate::events::{CRASH_WITHIN, Message, Timer};
-use crate::protocol::Designed;
+use crate::protocol::{Designed, values};
 use crate::world::World;
 
 /// Number of steps of the one path that is tried before a search.
@@ -23,6 +24,9 @@ const LONGEST_DIVE: usize = 100;
 
 /// Number of states beyond the bounds that a search may visit, which can take some seconds.
 const BUDGET: usize = 20_000;
+
+/// That number on several threads. It is so much smaller that one thread decides the same states, whatever their order.
+const PARALLEL_BUDGET: usize = BUDGET / 10;
 
 /// That number once the goal is known not to hold.
 const SMALL_BUDGET: usize = 200;
@@ -45,16 +49,9 @@ pub(super) enum Prospect {
 /// What earlier searches have found out about one goal.
 #[derive(Default)]
 pub(crate) struct Memory {
-    prospects: FxHashMap<Fingerprint, Prospect>,
+    prospects: DashMap<Fingerprint, Prospect, FxBuildHasher>,
     /// Number of states that a search has left undecided.
-    failures: usize,
-}
-
-impl Memory {
-    /// After a failure, the goal cannot hold. Searches then become ever smaller, or they would hold up the invariants.
-    fn budget(&self) -> usize {
-        if self.failures == 0 { BUDGET } else { SMALL_BUDGET.div_ceil(self.failures) }
-    }
+    failures: AtomicUsize,
 }
 
 /// A state on the way to a goal.
@@ -81,12 +78,12 @@ pub(super) struct Search<'a> {
     pub(super) actions: Actions,
     /// Whether some of them are not declared fair.
     pub(super) is_assumed: bool,
-    pub(super) memory: &'a mut Memory,
+    pub(super) memory: &'a Memory,
 }
 
 impl Search<'_> {
     /// Follows one path within the bounds. If the goal holds at all, it can be reached from the end of that path.
-    pub(super) fn run(mut self, start: &State) -> Prospect {
+    pub(super) fn run(&self, start: &State) -> Prospect {
         let start = Visit::of(with_single_copies(start), Vec::new());
         let (mut path, mut last) = (Vec::new(), start.clone());
         let of_end = loop {
@@ -124,28 +121,33 @@ impl Search<'_> {
     fn known(&self, key: Fingerprint, state: &State) -> Option<Prospect> {
         let has_failed = state.aux.error.map(|_| Prospect::Undecided);
         let is_reached = || self.system.protocol().judge(self.goal, state) == Some(true);
-        let known = has_failed.or(self.memory.prospects.get(&key).copied());
+        let known = has_failed.or(self.memory.prospects.get(&key).map(|known| *known));
         known.or_else(|| is_reached().then_some(Prospect::Reachable))
     }
 
-    fn note(
-        &mut self,
-        keys: impl IntoIterator<Item = Fingerprint>,
-        prospect: Prospect,
-    ) -> Prospect {
-        self.memory.prospects.extend(keys.into_iter().map(|key| (key, prospect)));
+    fn note(&self, keys: impl IntoIterator<Item = Fingerprint>, prospect: Prospect) -> Prospect {
+        keys.into_iter().for_each(|key| _ = self.memory.prospects.insert(key, prospect));
         prospect
     }
 
-    fn decide(&mut self, start: Visit) -> Prospect {
-        self.try_to_decide(start, self.memory.budget()).unwrap_or_else(|| {
-            self.memory.failures += 1;
+    /// After a failure, the goal cannot hold. Searches then become ever smaller, or they would hold up the invariants.
+    fn budget(&self) -> usize {
+        match self.memory.failures.load(Relaxed) {
+            0 if self.system.protocol().signals.is_parallel.load(Relaxed) => PARALLEL_BUDGET,
+            0 => BUDGET,
+            failures => SMALL_BUDGET.div_ceil(failures),
+        }
+    }
+
+    fn decide(&self, start: Visit) -> Prospect {
+        self.try_to_decide(start, self.budget()).unwrap_or_else(|| {
+            self.memory.failures.fetch_add(1, Relaxed);
             Prospect::Undecided
         })
     }
 
     /// Returns `None` if the budget is too small, and then keeps the state as undecided.
-    fn try_to_decide(&mut self, start: Visit, budget: usize) -> Option<Prospect> {
+    fn try_to_decide(&self, start: Visit, budget: usize) -> Option<Prospect> {
         let key = start.key;
         match self.explore(start, budget) {
             None if self.is_stopped() => Some(Prospect::Undecided),
@@ -158,7 +160,7 @@ impl Search<'_> {
     }
 
     /// Visits the states that follow, those with the fewest steps beyond the bounds first. `None` if they are too many.
-    fn explore(&mut self, start: Visit, budget: usize) -> Option<Prospect> {
+    fn explore(&self, start: Visit, budget: usize) -> Option<Prospect> {
         let first = start.key;
         let mut parents = FxHashMap::from_iter([(first, None)]);
         let mut waiting = VecDeque::from([(start, false)]);
@@ -182,7 +184,7 @@ impl Search<'_> {
                 }
                 left = left.checked_sub(cost)?;
                 if self.is_assumed && has_left_bounds {
-                    assumed_values.extend(next.state.aux.nodes.iter().copied());
+                    assumed_values.extend(values(&next.state));
                 }
                 match self.known(next.key, &next.state) {
                     Some(Prospect::Reachable) => {
@@ -261,11 +263,16 @@ impl Search<'_> {
 
 /// Leaves out the counters of faults and actions, which change no prospect, and all that follows from the nodes' states.
 fn key(state: &State) -> Fingerprint {
-    let phases = Vec::from_iter(
-        state.locals.iter().map(|local| local.running.as_ref().map(|node| node.state.phase)),
-    );
-    let World { nodes, history, error, clocks, .. } = &*state.aux;
-    fingerprint(&(phases, &state.network, nodes, history, error, clocks))
+    let phases =
+        state.locals.iter().map(|local| local.running.as_ref().map(|node| node.state.phase));
+    let World { history, error, clocks, .. } = &*state.aux;
+    fingerprint(&(
+        Vec::from_iter(phases.zip(values(state))),
+        &state.network,
+        history,
+        error,
+        clocks,
+    ))
 }
 
 /// Whether so many messages are in flight that more may exceed what a network can count.

@@ -1,5 +1,6 @@
 """Answers the program's requests about a design. The program brings this kit along, so they are no public format."""
 
+import contextlib
 import inspect
 from collections import Counter
 from collections.abc import Callable
@@ -13,6 +14,7 @@ from .handlers import actions_of
 from .history_reads import refuse_reads
 from .nodes import Json, Node
 from .orders import multiplying_orders
+from .reads import Messages, Reads, attribute_keys
 from .role import Role, state_of
 from .step import running
 from .text import own_traceback, title, written
@@ -116,21 +118,35 @@ class Answerer:
             history.apply(self.values.copy(change), value)
 
     def judge(
-        self, index: int, keys: list[str], in_flight: list[tuple[int, int, str]] | None
-    ) -> tuple[bool, list[int]]:
-        """Also returns the parts that the property has read, on which alone its result depends."""
-        (kind, condition), world = self.design._properties[index], World(self.values, keys)
-        names = [*running.nodes, "history"]
-        messages = [Envelope(names[sender], names[to], self.values.copy(key)) for sender, to, key in in_flight or ()]
+        self, index: int, keys: list[str], in_flight: list[tuple[int, int, str]] | None, is_divisible: bool
+    ) -> tuple[bool, list[Any]]:
+        """Also returns the places that the property has read, on which alone its result depends."""
+        (kind, condition), names = self.design._properties[index], [*running.nodes, "history"]
+
+        def messages() -> list[Envelope]:
+            return [Envelope(names[sender], names[to], self.values.copy(key)) for sender, to, key in in_flight or ()]
+
+        def evaluate(world: World, sent: Any) -> object:
+            return condition(world) if in_flight is None else condition(world, sent)
+
+        reads = Reads()
+        # Whatever goes wrong with stand-ins is tried again with the values themselves.
+        with contextlib.suppress(Exception):
+            result = evaluate(World(self.values, keys, reads, is_divisible), Messages(reads, messages))
+            if isinstance(result, bool):
+                return result, reads.all
+        world = World(self.values, keys, reads, is_divided=False)
+        if in_flight is not None:
+            reads.note("Messages")
         try:
-            result: object = condition(world) if in_flight is None else condition(world, messages)
+            result = evaluate(world, messages())
         except Exception as error:
             seen = "".join(f"\n  {names[part]}: {self.text(keys[part])}" for part in world._read)
             subject = f"`{condition.__name__}` has raised an exception"
             raise Refusal(f"{subject}:\n{own_traceback(error)}" + (seen and f"\nIt has read:{seen}")) from None
         if not isinstance(result, bool):
             raise Refusal(f"the {kind} `{condition.__name__}` has returned {written(result)}, and not True or False")
-        return result, list(world._read)
+        return result, reads.all
 
     def text(self, key: str) -> str:
         value = self.values.copy(key)
@@ -139,7 +155,12 @@ class Answerer:
     def show(self, key: str) -> Json:
         value = self.values.copy(key)
         if isinstance(value, Role):
-            return {"fields": [(name, written(one, (id(value),))) for name, one in state_of(value).items()]}
+            keys = attribute_keys(self.values, value)
+            return {
+                "fields": [(name, written(one, (id(value),))) for name, one in state_of(value).items()],
+                "attributes": [(name, int(key, 16)) for name, key in (keys or {}).items()],
+                "is_indivisible": keys is None,
+            }
         kind, text = title(value)
         self.titles[text] += 1
         return {"kind": kind, "text": text, "namesakes": self.titles[text] - 1}

@@ -13,6 +13,8 @@ Option = TypeVar("Option")
 
 # The kit's own attributes in a node.
 OWN = ("_quorate_name", "_quorate_is_up", TIMERS)
+# Only a stand-in for a node has this attribute: a function that brings in another attribute before it is read.
+FETCH = "_quorate_fetch"
 # The properties and methods that a node gets from the kit.
 RESERVED = ("name", "is_up", "history", "names", "start", "receive", "send", "choose")
 
@@ -97,6 +99,8 @@ class Role:
 
         def __getattribute__(self, name):
             fields = object.__getattribute__(self, "__dict__")
+            if FETCH in fields:
+                fields[FETCH](name)
             is_lost = name not in fields and fields.get("_quorate_is_up") is False and is_variable(type(self), name)
             if is_lost:
                 raise AttributeError(f"{self.name} is down, and `{name}` is not on its disk; test `is_up` first")

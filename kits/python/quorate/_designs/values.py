@@ -7,6 +7,7 @@ from .. import _copies
 from .._dump import ATOMS, CONSTANTS, Dump, Opaque, digest, name_of, shortened
 from .._objects import is_plain
 from .._sandbox import refuse
+from .plain import Plain, plain
 
 CONTAINERS = {tuple, list, dict, set, frozenset}
 
@@ -18,6 +19,9 @@ class Exact(Dump):
         super().__init__((), set())
         self.values = values
         self.sorts_sets = sorts_sets
+
+    def key(self, value: Any) -> str:
+        return digest(self.text(value).encode(errors="backslashreplace"))
 
     def tree(self, value: Any) -> Any:
         return shortened(self.text(value))
@@ -45,7 +49,9 @@ class Values:
     def __init__(self, variables: Iterable[Any]) -> None:
         """The objects among the global `variables` are never copied, because code may compare with them by `is`."""
         self.shared = {id(one): one for one in variables if is_plain(one.__class__)}
-        self.copies: dict[str, bytes] = {}
+        self.copies: dict[str, bytes | Plain] = {}
+        # Most values occur again and again, and their keys take long to compute.
+        self.keys: dict[tuple[Plain, bool], str] = {}
         self.namesakes: dict[str, dict[int, Any]] = {}
 
     def identity(self, value: Any, name: str) -> str:
@@ -55,17 +61,33 @@ class Values:
 
     def key_of(self, value: Any, sorts_sets: bool = False) -> str:
         try:
-            return digest(Exact(self, sorts_sets).text(value).encode(errors="backslashreplace"))
+            return Exact(self, sorts_sets).key(value)
         except Opaque as error:
             refuse(f"a {type(value).__name__} cannot be kept: {error}")
         except RecursionError:
             refuse(f"a {type(value).__name__} is nested too deeply")
+
+    def keys_of_parts(self, value: Any) -> dict[str, str] | None:
+        """Returns the key of each attribute of a value that was kept, or `None` if two of them share an object."""
+        keys, seen = {}, {id(value)}
+        for name, part in vars(value).items():
+            dump = Exact(self, sorts_sets=False)
+            keys[name] = dump.key(part)
+            if not seen.isdisjoint(dump.seen):
+                return None
+            seen.update(dump.seen)
+        return keys
 
     def keep_history(self, value: Any) -> str:
         """No node reads the history, so the order of its sets changes no step."""
         return self.keep(value, sorts_sets=True)
 
     def keep(self, value: Any, sorts_sets: bool = False) -> str:
+        if id(value) not in self.shared and (data := plain(value)):
+            if (data, sorts_sets) not in self.keys:
+                self.keys[data, sorts_sets] = self.key_of(value, sorts_sets)
+                self.copies.setdefault(self.keys[data, sorts_sets], data)
+            return self.keys[data, sorts_sets]
         key = self.key_of(value, sorts_sets)
         if key not in self.copies:
             copy = _copies.saved(value, self.shared)
@@ -75,4 +97,5 @@ class Values:
         return key
 
     def copy(self, key: str) -> Any:
-        return _copies.loaded(self.copies[key])
+        saved = self.copies[key]
+        return saved.copy() if isinstance(saved, Plain) else _copies.loaded(saved)

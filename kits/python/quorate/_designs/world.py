@@ -1,8 +1,10 @@
 """What a property of a design sees."""
 
+from functools import partial
 from typing import Any, NamedTuple, TypeVar
 
 from .._sandbox import refuse
+from .reads import Reads
 from .role import Role
 from .step import running
 from .values import Values
@@ -21,10 +23,13 @@ class Envelope(NamedTuple):
 class World:
     """Copies of all nodes, also of those that are down, and of the history. `world["client1"]` is a node."""
 
-    def __init__(self, values: Values, keys: list[str]) -> None:
+    def __init__(self, values: Values, keys: list[str], reads: Reads, is_divided: bool) -> None:
+        """If it `is_divided`, the attributes of a node are read one by one."""
         self._values = values
         # Those of the nodes, and then that of the history.
         self._keys = keys
+        self._reads = reads
+        self._is_divided = is_divided
         self._read: dict[int, Any] = {}
 
     def all(self, role: type[Node]) -> list[Node]:
@@ -47,5 +52,10 @@ class World:
 
     def _part(self, index: int) -> Any:
         if index not in self._read:
-            self._read[index] = self._values.copy(self._keys[index])
+            copy = partial(self._values.copy, self._keys[index])
+            if self._is_divided and index < len(running.nodes):
+                self._read[index] = self._reads.node(index, copy)
+            else:
+                self._reads.note({"Part": index})
+                self._read[index] = copy()
         return self._read[index]

@@ -21,6 +21,9 @@ use quorate::shared::runtime::interrupt;
 
 const DEFAULT_RUNS: u32 = 3;
 
+/// The checkout in which this program was built, which has the designs.
+const REPOSITORY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../");
+
 /// The program that gave no measurement, and the reason.
 type Missing = (&'static str, NoMeasurement);
 
@@ -94,8 +97,11 @@ fn compare(
     patience: &Patience,
 ) -> Result<Row, Failure> {
     let failure = |why: String| Failure::new(Kind::Model, format!("{}: {why}", mirror.name));
-    let command: Vec<_> = mirror.arguments().chain(["--threads", "1"]).map(str::to_owned).collect();
+    let command = Vec::from_iter(mirror.arguments().chain(["--threads", "1"]));
     let mut row = Row::new(mirror.name, command.join(" "));
+    let found =
+        |word: &str| format!("{}{word}", if word.ends_with(".py") { REPOSITORY } else { "" });
+    let command = Vec::from_iter(command.into_iter().map(found));
     for round in 1..=rounds {
         steps.next(&format!("{}, round {round} of {rounds}", mirror.name));
         match search_with_both(tlc, mirror, &command, patience) {
