@@ -243,6 +243,10 @@ def text_logs(runner: Runner) -> str:
     return runner.text("python3 .ci/log_speed.py").strip()
 
 
+def sweep(runner: Runner) -> str:
+    return runner.text("tools/bench/sweep/run.py").strip()
+
+
 def real_code(runner: Runner) -> str:
     bounds = "--set commands=2 --set heartbeats=1 --set elections=2"
     report = runner.report(f"bench --protocol raft --scope large --threads 2 {bounds} {ADAPTER}")
@@ -315,6 +319,7 @@ def mutants(runner: Runner) -> str:
 
 SECTIONS = [
     machine,
+    sweep,
     commands,
     isolation,
     text_logs,
