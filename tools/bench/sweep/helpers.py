@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import signal
 import subprocess
 import sys
@@ -51,7 +52,7 @@ def page(address: str) -> None:
     options = ["--disable-background-networking", "--virtual-time-budget=5000", "--dump-dom"]
     options += ["--no-sandbox"] if os.geteuid() == 0 else []
     drawn = subprocess.run(["chromium-headless-shell", *options, address], capture_output=True, text=True, check=True)
-    if 'aria-busy="false"' not in drawn.stdout.partition('id="app"')[2].partition(">")[0]:
+    if not re.search('<div id="app"( aria-busy="false")?><header', drawn.stdout):
         sys.exit("the page is not drawn")
 
 

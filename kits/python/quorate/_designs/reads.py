@@ -22,7 +22,8 @@ class Reads:
     def node(self, index: int, copy: Callable[[], Role]) -> Role:
         """Returns a node without attributes, which takes each from a `copy` at its first use."""
         node: Role = object.__new__(list(running.nodes.values())[index])
-        fields, left, fetched = vars(node), {}, set()
+        fields, left = vars(node), {}
+        fetched: set[str] = set()
 
         def fetch(name: str) -> None:
             if name in fetched or name == "__class__":
@@ -61,7 +62,7 @@ class Messages(UserList[Any]):
         return self.data
 
     @property  # type: ignore[misc]
-    def __class__(self) -> type:  # type: ignore[override]
+    def __class__(self) -> type:
         return list
 
 
