@@ -11,6 +11,7 @@ ADAPTER = "-- python3 examples/small_raft_adapter.py"
 MODELS = {
     "stateright-paxos": "Paxos, 3 clients",
     "stateright-paxos-threads": "the same on two threads",
+    "stateright-paxos-declared": "on one, with `reads_history`",
     "stateright-abd": "a replicated register",
     "stateright-single-copy": "a register on one server",
     "stateright-commit": "two-phase commit, a plain `Model`",

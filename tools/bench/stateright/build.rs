@@ -31,6 +31,10 @@ const MEASURED: [(&str, &str); 5] = [
     ("raft", "RaftModelCfg { server_count: 3, network: crate::none() }.into_model()"),
 ];
 
+/// What a user calls in place of `quorate()` to declare what the invariant of Paxos reads.
+const DECLARED: &str = r#"quorate_actors()
+    .reads_history("linearizable", |tester| tester.serialized_history().is_some())"#;
+
 /// Examples that are only tested, as a whole, and never measured.
 const OTHERS: [&str; 5] = ["increment", "increment_lock", "interaction", "lww-register", "timers"];
 
@@ -46,10 +50,10 @@ fn main() -> Result<(), Box<dyn Error>> {
             .ok_or("cannot find the function `main` in an example of stateright")?;
         // Removes the tests of the example. They run in the module `whole`, which has the complete file.
         let before = before.split("\n#[cfg(test)]").next().unwrap_or(before);
-        let text = format!(
-            "{before}\npub(crate) fn explore(size: usize, depth: usize, options: &crate::Options) \
-             -> crate::Counts {{\n    crate::explored!({model}, depth, options)\n}}\n"
-        );
+        let mut text = before.to_owned() + &explorer("explore", model, "quorate()");
+        if name == "paxos" {
+            text += &explorer("explore_declared", model, DECLARED);
+        }
         measured += &module(&out, "measured", name, &text)?;
     }
     for name in OTHERS {
@@ -59,6 +63,15 @@ fn main() -> Result<(), Box<dyn Error>> {
     fs::write(out.join("measured.rs"), measured)?;
     fs::write(out.join("whole.rs"), whole)?;
     Ok(())
+}
+
+/// Returns a function of this name that explores `model`. The engines of Quorate begin with the method `call`.
+fn explorer(name: &str, model: &str, call: &str) -> String {
+    format!(
+        "\npub(crate) fn {name}(size: usize, depth: usize, options: &crate::Options) \
+         -> crate::Counts {{\n    use checker::QuorateActors;\n    \
+         crate::explored!({model}, depth, options, {call})\n}}\n"
+    )
 }
 
 /// Replaces `.checker()` by `.quorate()`, and adds the import that this call needs.

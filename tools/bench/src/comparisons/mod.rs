@@ -27,6 +27,13 @@ pub static SUITE: Suite = Suite {
             contestants: TWO_THREADS,
         },
         ModelComparison {
+            name: "stateright-paxos-declared",
+            title: "stateright's own Paxos, with a declaration of what its invariant reads",
+            subject: model("stateright-paxos-declared", 3),
+            quick: model("stateright-paxos-declared", 2),
+            contestants: BOTH_ORDERS,
+        },
+        ModelComparison {
             name: "stateright-abd",
             title: "stateright's own register, replicated on two servers",
             subject: model("stateright-abd", 3),
@@ -148,6 +155,9 @@ pub static SUITE: Suite = Suite {
     models: &[
         theirs("stateright-paxos", "clients", |size, options, _| {
             Ok(theirs::single_decree(size, options))
+        }),
+        theirs("stateright-paxos-declared", "clients", |size, options, _| {
+            Ok(theirs::declared_single_decree(size, options))
         }),
         theirs("stateright-abd", "clients", |size, options, _| Ok(theirs::register(size, options))),
         theirs("stateright-single-copy", "clients", |size, options, _| {

@@ -17,9 +17,9 @@ pub use counts::{Counts, counts_of};
 pub use replicas::replicas;
 
 /// Explores a model with the engine that `$options` selects. The code makes the same calls as a user of this
-/// engine. A depth of 0 means no limit on depth.
+/// engine, which for Quorate begin with `$call`. A depth of 0 means no limit on depth.
 macro_rules! explored {
-    ($model:expr, $depth:expr, $options:expr) => {{
+    ($model:expr, $depth:expr, $options:expr, $($call:tt)+) => {{
         let (depth, options): (usize, &$crate::Options) = ($depth, $options);
         // Applies the limit on states. `bench` also measures the memory of a run that stops at one
         // state, and subtracts it from that of the full run.
@@ -40,9 +40,9 @@ macro_rules! explored {
                 $crate::counts(options, began, checker.join())
             }
             checker::Engine::QuorateDfs => {
-                $crate::counts(options, began, asked!($model.quorate()).spawn_dfs().join())
+                $crate::counts(options, began, asked!($model.$($call)+).spawn_dfs().join())
             }
-            _ => $crate::counts(options, began, asked!($model.quorate()).spawn_bfs().join()),
+            _ => $crate::counts(options, began, asked!($model.$($call)+).spawn_bfs().join()),
         }
     }};
 }
@@ -86,6 +86,11 @@ pub fn commit(managers: u8, options: &Options) -> Counts {
 /// Explores single-decree Paxos with three servers and this number of clients.
 pub fn single_decree(clients: u8, options: &Options) -> Counts {
     paxos::explore(clients.into(), 0, options)
+}
+
+/// Like [`single_decree`], but tells Quorate that the invariant reads only the history.
+pub fn declared_single_decree(clients: u8, options: &Options) -> Counts {
+    paxos::explore_declared(clients.into(), 0, options)
 }
 
 /// Explores a replicated register (Attiya, Bar-Noy, Dolev) with two servers and this number of clients.

@@ -88,5 +88,5 @@ impl Model for Replicas {
 
 /// Explores two replicas, of which the second makes this number of writes.
 pub fn replicas(writes: u8, options: &crate::Options) -> crate::Counts {
-    crate::explored!(Replicas(writes.into()), 0, options)
+    crate::explored!(Replicas(writes.into()), 0, options, quorate())
 }
