@@ -64,7 +64,7 @@ fn a_design_has_the_last_change_of_its_history_marked() {
         include_str!("../../examples/designs/fenced_lock.py").replace("or NO_FENCE", "or True");
     std::fs::write(&design, text).expect("a file");
     let told = explanation(&report(&format!("quorate check '{}'", design.display())));
-    assert!(told.contains("In step 8, store set `highest 2`, and changed the history."), "{told}");
+    assert!(told.contains("In step 7, store set `highest 2`, and changed the history."), "{told}");
 }
 
 #[test]
