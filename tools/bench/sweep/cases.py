@@ -7,6 +7,8 @@ import histories
 
 @dataclass(frozen=True)
 class Case:
+    """A row of the table, with the shell command that is timed for it."""
+
     interface: str
     work: str
     # The usual size. 0 means that the work has none.

@@ -12,6 +12,7 @@ import log_speed
 import quorate
 from histories import Line, history
 
+# So few operations that the cost of each file shows.
 SMALL_HISTORY = 20
 
 
@@ -34,6 +35,8 @@ def logs(elections: str) -> None:
 
 
 class Register:
+    """A model as a user writes it. An operation without an input is a read."""
+
     initial = 0
 
     def step(self, state: int, input: int | None, output: int | None) -> tuple[bool, int]:

@@ -11,6 +11,8 @@ from .._objects import is_plain, slots
 
 
 class OnlyData(pickle.Pickler):
+    """A pickler that refuses everything but Python's own data."""
+
     def reducer_override(self, value: Any) -> NoReturn:
         """`pickle` asks this about each value but Python's own data."""
         raise pickle.PicklingError
