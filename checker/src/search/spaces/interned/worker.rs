@@ -7,7 +7,7 @@ use rustc_hash::FxHashMap;
 use smallvec::SmallVec;
 
 use super::Interned;
-use super::machines::actor_system_interface::{Machine, Number, Rules};
+use super::machines::actor_system_interface::{Input, Machine, Number, Rules};
 use super::property_bitsets::{Readers, Set, members};
 use super::renamed_hashes::{Form, Images};
 use super::rows::whole_states::WholeStates;
@@ -176,6 +176,8 @@ pub(crate) struct Worker<'s> {
     shown: Vec<Option<Set>>,
     histories: Vec<Option<HistoryFacts>>,
     counters: Vec<Option<CounterFacts>>,
+    /// For each outcome (the effect of an input on an actor), whether its input is a lasting message.
+    lasting: Vec<Option<bool>>,
 
     /// States that are being expanded, as rows end to end.
     pub(super) rows: Vec<Number>,
@@ -318,6 +320,7 @@ impl<'s> Worker<'s> {
             shown: Vec::new(),
             histories: Vec::new(),
             counters: Vec::new(),
+            lasting: Vec::new(),
             rows: Vec::new(),
             parents: Vec::new(),
             ways: Vec::new(),
@@ -457,6 +460,16 @@ impl<'s> Worker<'s> {
             duplicate: duplicate.map(|rule| rule.map(|counters| tables.counters(counters))),
         };
         *entry(&mut self.counters, number).insert(facts)
+    }
+
+    /// Whether the input of an outcome is a message that stands for any number of copies.
+    #[inline]
+    pub(super) fn delivers_lasting(&mut self, outcome: u32) -> bool {
+        let space = self.space;
+        *entry(&mut self.lasting, outcome).get_or_insert_with(|| {
+            let input = space.tables.outcomes.transition(outcome).input;
+            matches!(input, Input::Message(message) if space.is_lasting(message))
+        })
     }
 
     /// Returns the hash of the state that a row stands for. The hash depends on the content of the state and not on the

@@ -126,7 +126,7 @@ impl Worker<'_> {
         if step.node == BEYOND {
             return;
         }
-        if self.space.shape.has_lasting_messages && self.delivers_lasting(step) {
+        if self.space.shape.has_lasting_messages && self.delivers_lasting(step.outcome) {
             self.moves.push(Move { kind: Kind::Copy, ..step });
         } else if let Some(Ok(counters)) = duplicate {
             self.moves.push(Move { counters, kind: Kind::Copy, ..step });
@@ -139,12 +139,6 @@ impl Worker<'_> {
             false => step.counters,
         };
         self.moves.push(Move { counters, ..step });
-    }
-
-    #[cold]
-    fn delivers_lasting(&self, step: Move) -> bool {
-        let input = self.space.tables.outcomes.transition(step.outcome).input;
-        matches!(input, Input::Message(message) if self.space.is_lasting(message))
     }
 
     /// Reports the bound on duplicates as reached, if only this bound keeps the message from being delivered
@@ -244,8 +238,10 @@ impl Worker<'_> {
             let parent = usize::from(step.parent);
             let row = &self.rows[parent * self.width..];
             self.recorded.prefetch(step.outcome, self.parents[parent].begun);
-            if step.kind == Kind::Own {
-                self.applied.prefetch(step.outcome, row[usize::from(step.slot)]);
+            match step.kind {
+                Kind::Own => self.applied.prefetch(step.outcome, row[usize::from(step.slot)]),
+                Kind::Copy => self.kept.prefetch(step.outcome, row[usize::from(step.slot)]),
+                _ => {}
             }
             let sends = self.sends.get(step.outcome as usize);
             if sends & SENDS != 0 {
