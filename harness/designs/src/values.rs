@@ -4,6 +4,7 @@ use std::cmp::Ordering;
 use std::fmt;
 use std::hash::{Hash, Hasher};
 
+use checker::fingerprint::fingerprint;
 use serde::{Deserialize, Serialize, Serializer};
 
 /// The digest of a value, in hexadecimal digits.
@@ -11,6 +12,17 @@ pub(crate) type Key = String;
 
 /// The state of a node, a message, a history, the changes to one, or the text of an exception.
 pub(crate) type Value = &'static Kept;
+
+/// The digest of an attribute's name, which is faster to compare than the text.
+#[derive(Clone, Copy, PartialEq, Deserialize)]
+#[serde(from = "String")]
+pub(crate) struct Name(u128);
+
+impl From<String> for Name {
+    fn from(name: String) -> Name {
+        Name(fingerprint(&name))
+    }
+}
 
 /// A value that stays in the design's process, with what reports show of it.
 #[derive(Default, Deserialize)]
@@ -27,15 +39,15 @@ pub(crate) struct Kept {
     /// Only a node has these.
     pub(crate) fields: Option<Vec<(String, String)>>,
     /// The name and the digest of each attribute of a node.
-    pub(crate) attributes: Vec<(String, u128)>,
+    pub(crate) attributes: Vec<(Name, u128)>,
     /// Whether this is a node that a property can only read as a whole.
     pub(crate) is_indivisible: bool,
 }
 
 impl Kept {
     /// Returns the digest of an attribute, or 0 if there is no such attribute.
-    pub(crate) fn attribute(&self, name: &str) -> u128 {
-        self.attributes.iter().find(|(known, _)| known == name).map_or(0, |(_, digest)| *digest)
+    pub(crate) fn attribute(&self, name: Name) -> u128 {
+        self.attributes.iter().find(|(known, _)| *known == name).map_or(0, |(_, digest)| *digest)
     }
 }
 

@@ -7,7 +7,7 @@ use checker::fingerprint::fingerprint;
 use rustc_hash::FxHashMap;
 use serde::Deserialize;
 
-use crate::values::Value;
+use crate::values::{Name, Value};
 
 /// A message in flight, with the indices of its sender and its receiver.
 pub(crate) type InFlight = (usize, usize, Value);
@@ -28,7 +28,7 @@ impl Evidence<'_> {
     fn digest(&self, read: &Read) -> u128 {
         match read {
             Read::Part(part) => self.parts[*part].digest,
-            Read::Attribute(part, name) => self.parts[*part].attribute(name),
+            Read::Attribute(part, name) => self.parts[*part].attribute(*name),
             Read::Messages => fingerprint(&(self.messages)()),
         }
     }
@@ -38,7 +38,7 @@ impl Evidence<'_> {
 #[derive(Clone, PartialEq, Deserialize)]
 pub(crate) enum Read {
     Part(usize),
-    Attribute(usize, String),
+    Attribute(usize, Name),
     Messages,
 }
 
