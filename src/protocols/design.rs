@@ -25,8 +25,8 @@ macro_rules! modules {
 const KIT: &[(&str, &str)] = modules!(
     "__init__" "_adapter" "_async_life" "_caller" "_compared" "_copies" "_datagrams" "_declaration" "_disk"
     "_dump" "_frozen" "_history" "_judging" "_life" "_loop" "_messages" "_model" "_node"
-    "_objects" "_options" "_patches" "_process" "_pytest_plugin" "_runner" "_sandbox" "_server" "_serving"
-    "_shared" "_shown" "_validation" "_watchdog" "_designs/__init__"
+    "_objects" "_options" "_patches" "_process" "_program" "_pytest_plugin" "_runner" "_sandbox" "_server"
+    "_serving" "_shared" "_shown" "_validation" "_watchdog" "_designs/__init__"
     "_designs/answers" "_designs/bounds" "_designs/crash_points" "_designs/design" "_designs/handlers"
     "_designs/history" "_designs/history_reads" "_designs/nodes" "_designs/orders" "_designs/plain"
     "_designs/reads" "_designs/role" "_designs/serving" "_designs/step" "_designs/text" "_designs/timers"

@@ -29,15 +29,35 @@ For an idea without code, write a `Design` with a `Role` for each kind of node.
 `validate` checks a recorded `History` against a model of your own.
 """
 
+import importlib
+from typing import TYPE_CHECKING
+
 from ._designs.design import Design
 from ._designs.handlers import action, atomic, timer
 from ._designs.role import Role
 from ._designs.world import Envelope, World
 from ._history import UNKNOWN, History, Operation
-from ._options import Options, States
-from ._runner import Inconclusive, SetupError, Violation, check, serve, simulate
-from ._server import AsyncServer, Server
-from ._validation import serve_model, validate
+from ._program import Inconclusive, SetupError, Violation
+
+if TYPE_CHECKING:
+    from ._options import Options, States
+    from ._runner import check, serve, simulate
+    from ._server import AsyncServer, Server
+    from ._validation import serve_model, validate
+else:
+
+    def __getattr__(name: str) -> object:
+        """Imports the parts for servers and models at their first use, so that a design starts sooner."""
+        if name in __all__:
+            for module in "._options", "._server", "._runner", "._validation":
+                members = vars(importlib.import_module(module, __name__))
+                globals().update({one: members[one] for one in __all__ if one in members})
+            return globals()[name]
+        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+
+    def __dir__() -> list[str]:
+        return __all__
+
 
 __all__ = [
     "UNKNOWN",

@@ -12,8 +12,7 @@ from collections.abc import Collection, Iterable
 from enum import Enum
 from typing import Any
 
-from ._node import Node
-from ._objects import attributes, is_plain
+from ._objects import OfTheKit, attributes, is_plain
 
 NUMBERS = {int, bool, float, complex, range, type(None)}
 SHORT_ATOMS = NUMBERS | {str}
@@ -100,7 +99,7 @@ class Dump:
     def immutable(self, value: Any) -> str:
         if isinstance(value, CONSTANTS):
             return repr(value)
-        if isinstance(value, Node):
+        if isinstance(value, OfTheKit):
             return "<kit>"
         if isinstance(value, frozenset):
             return f"frozenset({', '.join(self.members(value))})"
@@ -154,7 +153,7 @@ def is_immutable(kind: type) -> bool:
     """Whether an equal copy of such a value is as good as the original."""
     if parameters := getattr(kind, "__dataclass_params__", None):
         return bool(parameters.frozen and parameters.eq and is_plain(kind))
-    return issubclass(kind, (*CONSTANTS, Node)) or issubclass(kind, tuple | frozenset) and not kind.__dictoffset__
+    return issubclass(kind, (*CONSTANTS, OfTheKit)) or issubclass(kind, tuple | frozenset) and not kind.__dictoffset__
 
 
 @functools.cache

@@ -1,10 +1,10 @@
 """Records the operations of threads and tasks."""
 
-import asyncio
 import contextlib
 import copy
 import json
 import os
+import sys
 import threading
 import time
 from collections.abc import Hashable, Iterator
@@ -85,8 +85,9 @@ now = time.perf_counter_ns
 
 def current_client() -> str:
     with contextlib.suppress(RuntimeError):
-        if task := asyncio.current_task():
-            return task.get_name()
+        # Without asyncio, which is slow to import, there is no task.
+        if (asyncio := sys.modules.get("asyncio")) and (task := asyncio.current_task()):
+            return str(task.get_name())
     return threading.current_thread().name
 
 

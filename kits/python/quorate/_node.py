@@ -7,6 +7,7 @@ from typing import Any
 
 from ._disk import Disk
 from ._messages import Codec
+from ._objects import OfTheKit
 from ._sandbox import Sandbox, refuse
 
 # They are one class only from Python 3.11 on.
@@ -14,7 +15,7 @@ TIMEOUTS = tuple(dict.fromkeys([TimeoutError, asyncio.TimeoutError]))
 NoReply = type("NoReply", TIMEOUTS, {})
 
 
-class Node:
+class Node(OfTheKit):
     def __init__(self, name: str, names: list[str], codec: Codec, disk: Disk, sandbox: Sandbox) -> None:
         self.name = name
         self.names = names

@@ -6,6 +6,10 @@ from types import MemberDescriptorType, SimpleNamespace
 from typing import Any
 
 
+class OfTheKit:
+    """An object that a server holds, but that is no part of its state."""
+
+
 @functools.cache
 def slots(kind: type) -> list[str]:
     members = [item for base in kind.__mro__ if "__slots__" in vars(base) for item in vars(base).items()]

@@ -6,9 +6,7 @@ import contextlib
 import json
 import os
 import shlex
-import shutil
 import sys
-import sysconfig
 import tempfile
 from collections.abc import Sequence
 from pathlib import Path
@@ -18,6 +16,7 @@ from . import _caller, _serving
 from ._declaration import declaration
 from ._options import Options
 from ._process import cleaning_up_at_sigterm, run_to_end
+from ._program import SetupError, conclude, program
 from ._server import AsyncServer, BaseServer, Server
 
 if TYPE_CHECKING:
@@ -32,18 +31,6 @@ REACHED = "reached"
 NONDETERMINISM = """\
 In Python, the usual causes are a variable of a module or a class, which all servers share; a set of objects that are
 hashed by their address; `id`; a clock in C; and a generator of random numbers that was made before `start`."""
-
-
-class Violation(AssertionError):
-    """The servers or a history violate a property. The text has the counterexample."""
-
-
-class Inconclusive(AssertionError):
-    """Nothing was violated, but too little happened for a pass, or the servers seem to be stuck."""
-
-
-class SetupError(Exception):
-    """There is no verdict, because of a limit of the kit or a mistake in its use."""
 
 
 def check(
@@ -114,13 +101,6 @@ def run(verb: str, server: type[BaseServer], options: Options, words: list[str])
     return conclude(code, report)
 
 
-def conclude(code: int, report: str) -> str:
-    if code != 0:
-        raise {1: Violation, 3: Inconclusive}.get(code, SetupError)(report)
-    print(report)
-    return report
-
-
 def run_program(caller: _caller.Caller, folder: Path, words: list[str]) -> tuple[int, str]:
     # Takes the temporary files of the adapters too, which may be killed.
     with cleaning_up_at_sigterm(), tempfile.TemporaryDirectory(prefix="quorate-") as scratch:
@@ -145,15 +125,6 @@ def take_cause(folder: Path) -> str:
     cause = json.loads(path.read_text())["cause"]
     path.unlink()
     return str(cause)
-
-
-def program() -> str:
-    # The wheel puts the program beside Python, where it is also found if that environment is not activated.
-    path = os.pathsep.join([sysconfig.get_path("scripts"), *os.get_exec_path()])
-    name = os.environ.get("QUORATE_PROGRAM") or "quorate"
-    if found := shutil.which(name, path=path):
-        return os.path.abspath(found)
-    raise SetupError(f"the program `{name}` was not found; docs/your-code.md says how to install it")
 
 
 def pinned_bounds(server: type[BaseServer], options: Options) -> list[str]:

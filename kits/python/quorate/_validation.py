@@ -15,7 +15,7 @@ from . import _caller
 from ._history import UNKNOWN, Operation
 from ._model import Answerer, Numbered
 from ._process import cleaning_up_at_sigterm, run_to_end
-from ._runner import SetupError, conclude, program
+from ._program import SetupError, conclude, program
 
 __tracebackhide__ = True
 

@@ -7,7 +7,7 @@ import pytest
 
 from quorate import _patches
 from quorate._adapter import Adapter
-from quorate._runner import program
+from quorate._program import program
 
 pytest_plugins = ["pytester"]
 

@@ -10,7 +10,7 @@ import random_design
 from brute_force import BruteForce
 from random_design import PAIRS, tables
 
-from quorate._runner import program
+from quorate._program import program
 
 SEEDS = range(1000) if os.environ.get("QUORATE_TESTS") == "all" else range(44, 64)
 # The brute force lets endless actions pause while so many messages are in flight.

@@ -16,7 +16,7 @@ import pytest
 import quorate
 from quorate import UNKNOWN, Operation
 from quorate._frozen import frozen
-from quorate._runner import program
+from quorate._program import program
 
 
 class Counter:

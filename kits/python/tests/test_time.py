@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 import quorate
-from quorate._runner import program
+from quorate._program import program
 
 RAFT = Path(__file__).parent / "servers" / "async_raft.py"
 

@@ -184,6 +184,6 @@ def test_a_result_that_says_nothing_is_refused(result):
 )
 def test_servers_get_their_verdicts(command, servers, code, words):
     options = [f"--set=servers={servers}"] if servers else []
-    command = [quorate._runner.program(), "check", "--threads=1", *options, "--", sys.executable, *command.split()]
+    command = [quorate._program.program(), "check", "--threads=1", *options, "--", sys.executable, *command.split()]
     result = subprocess.run(command, cwd=Path(__file__).with_name("servers"), capture_output=True, text=True)
     assert result.returncode == code and words in " ".join((result.stdout + result.stderr).split()), result

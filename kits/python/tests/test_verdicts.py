@@ -40,7 +40,7 @@ def test_a_script_can_check_and_serve(pytester):
     script = pytester.makepyfile(checks=LOCK + "test_lock()")
     assert "quorate.Violation" in pytester.runpython(script).stderr.str()
     script = pytester.makepyfile(serves=LOCK.replace(".check", ".serve") + "test_lock()")
-    assert pytester.run(quorate._runner.program(), "check", "--", sys.executable, script).ret == 1
+    assert pytester.run(quorate._program.program(), "check", "--", sys.executable, script).ret == 1
 
 
 def test_pytest_may_end_its_options_with_two_dashes(pytester):

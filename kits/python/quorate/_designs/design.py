@@ -9,7 +9,7 @@ from dataclasses import dataclass
 from typing import Any, Literal, TypeVar, cast
 
 from .._process import cleaning_up_at_sigterm, run_to_end
-from .._runner import conclude, program
+from .._program import conclude, program
 from .bounds import Bound
 from .handlers import MOST_EVENTS, actions_of, atomic_methods, require_number
 from .role import Role
