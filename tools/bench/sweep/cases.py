@@ -99,7 +99,7 @@ CLUSTERS = [
 KITS = [
     states("Rust", "stateright's Paxos", 100_000, "quorate-bench workload paxos --size 3"),
     states("Rust", "a plain `Model`", 100_000, "quorate-bench workload two-phase-commit --size 9"),
-    Case("Rust", "simulate with tokio, runs", 30, f'QUORATE_OPTIONS="--runs $N" {RUST_TEST}', f"{RUST_TEST} --no-run"),
+    Case("Rust", "simulate with tokio, runs", 20, f'QUORATE_OPTIONS="--runs $N" {RUST_TEST}', f"{RUST_TEST} --no-run"),
     states(
         "Python", "check a design", 100_000, 'quorate check "$ROOT/examples/designs/termination.py" --set messages=3'
     ),
