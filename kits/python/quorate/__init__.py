@@ -32,6 +32,7 @@ For an idea without code, write a `Design` with a `Role` for each kind of node.
 import importlib
 from typing import TYPE_CHECKING
 
+from . import _sandbox
 from ._designs.design import Design
 from ._designs.handlers import action, atomic, timer
 from ._designs.role import Role
@@ -48,12 +49,14 @@ else:
 
     def __getattr__(name: str) -> object:
         """Imports the parts for servers and models at their first use, so that a design starts sooner."""
-        if name in __all__:
-            for module in "._options", "._server", "._runner", "._validation":
-                members = vars(importlib.import_module(module, __name__))
-                globals().update({one: members[one] for one in __all__ if one in members})
-            return globals()[name]
-        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        if name not in __all__:
+            raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+        if _sandbox.active.sandbox:
+            _sandbox.refuse(f"`quorate.{name}` is for tests, and not for the steps and properties of a design")
+        for module in "._options", "._server", "._runner", "._validation":
+            members = vars(importlib.import_module(module, __name__))
+            globals().update({one: members[one] for one in __all__ if one in members})
+        return globals()[name]
 
     def __dir__() -> list[str]:
         return __all__

@@ -15,7 +15,7 @@ design = quorate.Design()
 class Node(quorate.Role):
     @quorate.action(times=1)
     def look(self):
-        assert quorate.UNKNOWN is not None
+        self.has_looked = quorate.UNKNOWN is not None
         assert "quorate._adapter" not in sys.modules and "asyncio" not in sys.modules
 
 @design.invariant
@@ -26,6 +26,11 @@ def anything(world):
 
 def test_a_design_does_not_wait_for_the_parts_that_run_servers(run_design):
     assert run_design("check design.py", DESIGN).startswith("0 ")
+
+
+def test_a_step_that_uses_such_a_part_is_refused_and_not_accused(run_design):
+    report = run_design("check design.py", DESIGN.replace("UNKNOWN", "validate"))
+    assert report.startswith("2 ") and "`quorate.validate` is for tests" in report
 
 
 @pytest.mark.parametrize(
