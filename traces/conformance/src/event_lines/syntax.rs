@@ -117,6 +117,10 @@ impl<'a, S: Deserialize<'a>> EventLine<'a, S> {
     /// Returns the name of the event, in the documented spelling if it has one.
     pub(crate) fn kind(&self) -> &str {
         let name = self.event.as_deref().unwrap_or_default();
+        // Nearly all lines have that spelling, and comparing others takes much longer.
+        if EVENTS.contains(&name) {
+            return name;
+        }
         spelling::resolve(name, &EVENTS, &[]).unwrap_or(name)
     }
 }
