@@ -220,12 +220,40 @@ pub(crate) fn variant(value: &RawValue) -> Option<(&str, Option<&str>)> {
     let Some(inner) = text.strip_prefix('{') else {
         return Some((text.strip_prefix('"')?.strip_suffix('"')?, None));
     };
-    let (name, rest) = inner.trim_start().strip_prefix('"')?.split_once('"')?;
-    let fields = rest.trim_start().strip_prefix(':')?.strip_suffix('}')?.trim();
-    // Most messages have no inner object, and need not be parsed to see that no other key follows.
+    let (name, rest) = inner.trim_ascii_start().strip_prefix('"')?.split_once('"')?;
+    let fields = rest.trim_ascii_start().strip_prefix(':')?.strip_suffix('}')?.trim_ascii();
+    // In most messages, no key follows any object, so they need not be parsed to see that none follows this one.
     let is_alone = || {
-        fields.find('}') == Some(fields.len() - 1)
+        let mut ends = memchr::memchr_iter(b'}', fields.as_bytes());
+        !ends.any(|end| begins_with_next_key(&fields[end + 1..]))
             || serde_json::from_str::<serde::de::IgnoredAny>(fields).is_ok()
     };
     (fields.starts_with('{') && is_alone()).then_some((name, Some(fields)))
+}
+
+fn begins_with_next_key(json: &str) -> bool {
+    let rest = json.trim_ascii_start().strip_prefix(',');
+    rest.is_some_and(|rest| rest.trim_ascii_start().starts_with('"'))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_an_object_with_one_key_is_a_message() {
+        let name = |json| variant(serde_json::from_str(json).expect("JSON")).map(|(name, _)| name);
+        let alone = [
+            r#"{"A":{}}"#,
+            r#"{"A":{"entries":[{"term":1},{"term":2}],"term":2}}"#,
+            r#"{"A":{"entry":{"term":1},"term":2}}"#,
+            r#"{"A":{"text":"},","term":2}}"#,
+        ];
+        for json in alone {
+            assert_eq!(name(json), Some("A"), "{json}");
+        }
+        for json in [r#"{"A":{},"B":{}}"#, r#"{"A":{"entries":[{}]} , "term":2}"#] {
+            assert_eq!(name(json), None, "{json}");
+        }
+    }
 }
