@@ -52,9 +52,7 @@ pub(super) fn register(
     let log = Log::new(&edits, history, first, &mut texts)?;
     let made = |(_, edit): &(u32, Edit<'_>)| match *edit {
         Edit::Write(words) => texts.find(words),
-        Edit::Append(word, Some(place)) => {
-            texts.longer.get(&(log.texts[place as usize], word)).copied()
-        }
+        Edit::Append(word, Some(place)) => texts.longer(log.texts[place as usize], word),
         _ => None,
     };
     let made: FxHashSet<u32> = edits.iter().filter_map(made).chain([initial]).collect();
@@ -69,7 +67,7 @@ pub(super) fn register(
             Edit::Append(word, None) => words.effect(word, nobody),
             Edit::Append(word, Some(place)) => {
                 let before = log.texts[place as usize];
-                Effect::Cas(before, texts.longer[&(before, word)])
+                Effect::Cas(before, texts.longer(before, word)?)
             }
         };
         operations.extend(Operation::new(effect, &history[place as usize], place));
@@ -81,7 +79,9 @@ pub(super) fn register(
 /// one more word.
 #[derive(Debug, Default)]
 struct Texts {
-    longer: FxHashMap<(u32, u32), u32>,
+    /// The texts whose number is not the next after that of their shorter text. A log has few of them, so reading it
+    /// needs no lookups in a large table.
+    branches: FxHashMap<(u32, u32), u32>,
     /// For each text but the empty one, the number of the text without its last word, and this word.
     before: Vec<(u32, u32)>,
 }
@@ -95,15 +95,25 @@ impl Texts {
     /// Returns the number of the text that results when `word` is appended to `text`. Adds this text if it is
     /// new.
     fn with(&mut self, text: u32, word: u32) -> u32 {
-        *self.longer.entry((text, word)).or_insert_with(|| {
+        self.longer(text, word).unwrap_or_else(|| {
             self.before.push((text, word));
-            self.before.len() as u32
+            let longer = self.before.len() as u32;
+            if longer != text + 1 {
+                self.branches.insert((text, word), longer);
+            }
+            longer
         })
+    }
+
+    /// Like [`Texts::with`], but returns `None` if the text is new.
+    fn longer(&self, text: u32, word: u32) -> Option<u32> {
+        let is_next = self.before.get(text as usize) == Some(&(text, word));
+        if is_next { Some(text + 1) } else { self.branches.get(&(text, word)).copied() }
     }
 
     /// Returns the number of a text, if it is known.
     fn find(&self, words: &[u32]) -> Option<u32> {
-        words.iter().try_fold(EMPTY, |text, &word| self.longer.get(&(text, word)).copied())
+        words.iter().try_fold(EMPTY, |text, &word| self.longer(text, word))
     }
 }
 
